@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/contract/login"
 	"github.com/custodyledger/custodyledger/node/host/config"
 	"github.com/custodyledger/custodyledger/node/host/datadir"
@@ -264,7 +265,7 @@ func (c *cluster) submit(m *member, submission ledger.Submission) ledger.Outcome
 	eventually(c.tb, func() (err error) {
 		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		defer cancel()
-		outcome, err = m.running.Replica().Submit(ctx, submission)
+		outcome, err = m.running.Replica().Submit(ctx, submission, contract.UntilCommitted)
 		return err
 	})
 	return outcome

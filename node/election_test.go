@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/host/datadir"
 )
 
@@ -22,7 +23,7 @@ func TestNewcomerIsElectedByANodeThatWasAway(t *testing.T) {
 	newcomer := c.addAssociation(3, leader, behind)
 	c.awaitSettled(4, leader, behind, newcomer)
 	c.stop(behind)
-	_, _, _ = leader.running.Replica().Propose(t.Context(), c.submission(c.registration(dealer))) // reaches only the newcomer
+	_, _, _ = leader.running.Replica().Propose(t.Context(), c.submission(c.registration(dealer)), contract.UntilCommitted) // reaches only the newcomer
 	c.stop(leader)
 	c.startWithoutWaiting(behind, away)
 	c.stone(away, dealer)

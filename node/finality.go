@@ -236,13 +236,13 @@ var (
 	_ peer.Responder = forPeers{}
 )
 
-func (f forPeers) Propose(ctx context.Context, s ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
+func (f forPeers) Propose(ctx context.Context, s ledger.Submission, wait contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
 	r := f.node.Replica()
 	if r == nil {
 		return ledger.Outcome{}, consensus.EntryID{}, &consensus.NotLeaderError{}
 	}
-	outcome, entry, err := r.Propose(ctx, s)
-	if last := len(outcome.Receipts) - 1; err == nil && last >= 0 && contract.WaitsForFinal(ctx) {
+	outcome, entry, err := r.Propose(ctx, s, wait)
+	if last := len(outcome.Receipts) - 1; err == nil && last >= 0 && wait == contract.UntilFinal {
 		f.Want(outcome.Receipts[last].Index + 1) // the peer would ask for that a round trip later
 	}
 	return outcome, entry, err

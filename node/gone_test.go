@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/consensus/raftlog"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/host/datadir"
 	"github.com/custodyledger/custodyledger/node/host/nodefile"
 	"github.com/custodyledger/custodyledger/node/store"
@@ -33,7 +34,7 @@ func TestNodeWithoutItsFilesConfirmsNothing(t *testing.T) {
 
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
-	if outcome, err := leader.running.Replica().Submit(ctx, submission); err == nil {
+	if outcome, err := leader.running.Replica().Submit(ctx, submission, contract.UntilCommitted); err == nil {
 		t.Errorf("the event was confirmed: %+v", outcome)
 	}
 	for _, m := range c.members {

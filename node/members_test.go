@@ -341,7 +341,7 @@ func TestExpelledNodeCountsForNothing(t *testing.T) {
 	c.stop(rest[1])
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 	defer cancel()
-	if _, err := rest[0].running.Replica().Submit(ctx, c.submission(c.registration(dealer))); err == nil || isVoter(rest[0], server) {
+	if _, err := rest[0].running.Replica().Submit(ctx, c.submission(c.registration(dealer)), contract.UntilCommitted); err == nil || isVoter(rest[0], server) {
 		t.Error("it makes a majority with one member")
 	}
 	if size := target.running.Replica().Size(); size != had {

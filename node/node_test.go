@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/host/config"
 	"github.com/custodyledger/custodyledger/node/host/datadir"
 	"github.com/custodyledger/custodyledger/node/host/identity"
@@ -211,7 +212,7 @@ func TestSubmitWithoutAMajority(t *testing.T) {
 	eventually(t, func() error {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 		defer cancel()
-		_, err := left.running.Replica().Submit(ctx, submission)
+		_, err := left.running.Replica().Submit(ctx, submission, contract.UntilCommitted)
 		var notLeader *consensus.NotLeaderError
 		if !errors.As(err, &notLeader) || notLeader.Leader != "" {
 			return fmt.Errorf("got %v", err)

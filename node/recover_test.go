@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/host/datadir"
 	"github.com/custodyledger/custodyledger/node/host/offline"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -79,7 +80,7 @@ func mostNodesLost(t *testing.T, c *cluster, found string, beforeLast func(runni
 	c.stop(lost[0])
 	c.stop(lost[1])
 	// Unless it has stepped down already, the leader writes this into its log alone.
-	_, _, tailErr := survivor.running.Replica().Propose(t.Context(), c.submission(c.registration(dealer)))
+	_, _, tailErr := survivor.running.Replica().Propose(t.Context(), c.submission(c.registration(dealer)), contract.UntilCommitted)
 	size := survivor.running.Replica().Size()
 	c.stop(survivor)
 

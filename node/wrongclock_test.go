@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/host/datadir"
 	"github.com/custodyledger/custodyledger/node/host/offline"
 	"github.com/custodyledger/custodyledger/node/office/mailbox"
@@ -108,7 +109,7 @@ func TestClockThatJumpsStampsNothing(t *testing.T) {
 		submission := c.submission(c.registration(dealer))
 		offsets[leader].Store(int64(jump))
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
-		outcome, _, err := leader.running.Replica().Propose(ctx, submission)
+		outcome, _, err := leader.running.Replica().Propose(ctx, submission, contract.UntilCommitted)
 		cancel()
 		offsets[leader].Store(0)
 		if !errors.As(err, new(*consensus.NotLeaderError)) {

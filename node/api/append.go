@@ -51,7 +51,7 @@ func (s *ledgerService) Append(ctx context.Context, request *custodyv1.AppendReq
 		return &custodyv1.AppendResponse{Promise: promise}, nil
 	}
 	defer done()
-	receipts, f := s.record(contract.WithFinal(ctx, request.Wait == custodyv1.Wait_WAIT_FINAL), submission)
+	receipts, f := s.record(ctx, submission, contract.WaitOf(request.Wait == custodyv1.Wait_WAIT_FINAL))
 	if f != nil {
 		return nil, f
 	}
@@ -82,7 +82,7 @@ func (s *ledgerService) AppendGroup(ctx context.Context, request *custodyv1.Appe
 		return nil, f
 	}
 	defer done()
-	receipts, f := s.record(contract.WithFinal(ctx, request.Wait == custodyv1.Wait_WAIT_FINAL), submission)
+	receipts, f := s.record(ctx, submission, contract.WaitOf(request.Wait == custodyv1.Wait_WAIT_FINAL))
 	if f != nil {
 		return nil, f
 	}
@@ -113,13 +113,13 @@ func (s *ledgerService) check(ctx context.Context, requests []*custodyv1.AppendR
 
 // record is submit for a unary call: where this node forwarded an event and does
 // not know what became of it, the answer carries its promise.
-func (s *ledgerService) record(ctx context.Context, submission ledger.Submission) ([]*custodyv1.Receipt, *fault) {
+func (s *ledgerService) record(ctx context.Context, submission ledger.Submission, wait contract.Wait) ([]*custodyv1.Receipt, *fault) {
 	if s.config.Signer == nil || len(submission) > 1 {
-		return s.submit(ctx, submission)
+		return s.submit(ctx, submission, wait)
 	}
 	ctx, cancel := ahead(ctx)
 	defer cancel()
-	receipts, f := s.submit(ctx, submission)
+	receipts, f := s.submit(ctx, submission, wait)
 	if f != nil && f.unknown && f.code != codes.Canceled && s.backend.Status().State != custodyv1.NodeState_NODE_STATE_LEADER {
 		if promise, none := s.promise(submission, func() {}); none == nil {
 			f.promise = promise
@@ -240,9 +240,9 @@ func (s *ledgerService) signedByCaller(ctx context.Context, events []ledger.Veri
 }
 
 // submit has a write recorded, or says why not.
-func (s *ledgerService) submit(ctx context.Context, submission ledger.Submission) (receipts []*custodyv1.Receipt, f *fault) {
+func (s *ledgerService) submit(ctx context.Context, submission ledger.Submission, wait contract.Wait) (receipts []*custodyv1.Receipt, f *fault) {
 	defer tracing.Step(ctx, "commit and apply")()
-	outcome, err := s.backend.Submit(ctx, submission)
+	outcome, err := s.backend.Submit(ctx, submission, wait)
 	defer func() { s.guard.calls.observeWrite(outcome.Receipts, f) }()
 	switch {
 	case err != nil:

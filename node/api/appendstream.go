@@ -174,7 +174,7 @@ func (b *batchStream) record(slot *queueSlot, w *accepted, job *verification) (r
 		b.service.guard.calls.observeWrite(nil, f)
 		return nil, f
 	}
-	return b.service.submit(b.ctx, submission)
+	return b.service.submit(b.ctx, submission, contract.UntilCommitted)
 }
 
 func (b *batchStream) answer(sequence uint64, bytes int, receipts []*custodyv1.Receipt, f *fault) {

@@ -60,7 +60,7 @@ func (s *ledgerService) writeInBackground(submission ledger.Submission) {
 	ctx, cancel := context.WithTimeout(s.guard.background, pursuitTimeMax)
 	defer cancel()
 	for {
-		_, f := s.submit(ctx, submission)
+		_, f := s.submit(ctx, submission, contract.UntilCommitted)
 		if f == nil || !f.unknown && f.retry == 0 {
 			return
 		}

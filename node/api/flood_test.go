@@ -27,6 +27,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/api/share"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -190,11 +191,11 @@ type stalling struct {
 	party ledger.PartyID
 }
 
-func (s stalling) Submit(ctx context.Context, submission ledger.Submission) (ledger.Outcome, error) {
+func (s stalling) Submit(ctx context.Context, submission ledger.Submission, wait contract.Wait) (ledger.Outcome, error) {
 	if submission[0].Party == s.party {
 		<-ctx.Done()
 	}
-	return s.Backend.Submit(ctx, submission)
+	return s.Backend.Submit(ctx, submission, wait)
 }
 
 func TestOnlyWhoExceedsItsShareIsRefused(t *testing.T) {

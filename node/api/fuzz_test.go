@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/api/access"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -26,7 +27,7 @@ import (
 // still is a ledger that refuses every write and answers every read.
 type still struct{ store *store.Store }
 
-func (still) Submit(context.Context, ledger.Submission) (ledger.Outcome, error) {
+func (still) Submit(context.Context, ledger.Submission, contract.Wait) (ledger.Outcome, error) {
 	return ledger.Outcome{Rejection: ledger.Reject(ledger.EventExpired, "too late")}, nil
 }
 

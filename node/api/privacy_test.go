@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
+	"github.com/custodyledger/custodyledger/node/contract"
 )
 
 var (
@@ -154,7 +155,7 @@ func (s *privacyStory) try(submission ledger.Submission) bool {
 
 // record gives the node an event that the rules have accepted, and updates the model.
 func (s *privacyStory) record(submission ledger.Submission) {
-	outcome, err := s.Backend.Submit(s.t.Context(), submission)
+	outcome, err := s.Backend.Submit(s.t.Context(), submission, contract.UntilCommitted)
 	s.check(err)
 	if outcome.Rejection != nil {
 		s.fail("the node refuses what the rules accepted: %v", outcome.Rejection)

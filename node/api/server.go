@@ -38,7 +38,7 @@ import (
 type Backend interface {
 	// Submit has a submission recorded or refused and returns when this node has
 	// applied it.
-	Submit(ctx context.Context, submission ledger.Submission) (ledger.Outcome, error)
+	Submit(ctx context.Context, submission ledger.Submission, wait contract.Wait) (ledger.Outcome, error)
 	// Read gives a snapshot that is as fresh as the consistency asks for,
 	// linearizable if it is nil. The caller closes it.
 	Read(ctx context.Context, consistency *custodyv1.Consistency) (*store.Snapshot, error)

@@ -1,17 +1,19 @@
 package contract
 
-import "context"
+// Wait tells whoever proposes a write how long its caller waits. That bears on when the write is proposed and signed,
+// never on its outcome.
+type Wait uint8
 
-type finalKey struct{}
+// The caller waits until the write is committed, or until it is final.
+const (
+	UntilCommitted Wait = iota
+	UntilFinal
+)
 
-// WithFinal tells whoever proposes a write whether its caller waits for it to be final. That
-// bears on when it is proposed, never on its outcome.
-func WithFinal(ctx context.Context, waits bool) context.Context {
-	if !waits {
-		return ctx
+// WaitOf returns the Wait of a request that does, or does not, ask for a final write.
+func WaitOf(asksForFinal bool) Wait {
+	if asksForFinal {
+		return UntilFinal
 	}
-	return context.WithValue(ctx, finalKey{}, true)
+	return UntilCommitted
 }
-
-// WaitsForFinal reads what WithFinal has set.
-func WaitsForFinal(ctx context.Context) bool { return ctx.Value(finalKey{}) != nil }

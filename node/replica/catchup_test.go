@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -29,7 +30,7 @@ type source struct {
 // sources are the peers of a test by node id.
 type sources map[string]*source
 
-func (sources) Propose(context.Context, string, ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
+func (sources) Propose(context.Context, string, ledger.Submission, contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
 	return ledger.Outcome{}, consensus.EntryID{}, &consensus.NotLeaderError{}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
 )
@@ -259,10 +260,10 @@ func TestSubmissionsPastTheLimitAreRefused(t *testing.T) {
 			t.Fatal("a place up to the limit is refused")
 		}
 	}
-	if _, err := r.Submit(t.Context(), nil); !errors.Is(err, consensus.ErrOverloaded) {
+	if _, err := r.Submit(t.Context(), nil, contract.UntilCommitted); !errors.Is(err, consensus.ErrOverloaded) {
 		t.Errorf("submit: %v", err)
 	}
-	if _, _, err := r.Propose(t.Context(), nil); !errors.Is(err, consensus.ErrOverloaded) {
+	if _, _, err := r.Propose(t.Context(), nil, contract.UntilCommitted); !errors.Is(err, consensus.ErrOverloaded) {
 		t.Errorf("propose: %v", err)
 	}
 	r.leave()

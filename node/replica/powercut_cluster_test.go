@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet/trade"
 	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
@@ -693,12 +694,12 @@ func (r *routes) to(node string) (*process, error) {
 	return p, nil
 }
 
-func (r *routes) Propose(ctx context.Context, node string, submission ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
+func (r *routes) Propose(ctx context.Context, node string, submission ledger.Submission, wait contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
 	p, err := r.to(node)
 	if err != nil {
 		return ledger.Outcome{}, consensus.EntryID{}, &consensus.NotLeaderError{}
 	}
-	outcome, entry, err := p.replica.Propose(ctx, submission)
+	outcome, entry, err := p.replica.Propose(ctx, submission, wait)
 	if !r.process.server.Reaches(p.server) {
 		return ledger.Outcome{}, consensus.EntryID{}, consensus.ErrOutcomeUnknown
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet/trade"
 	"github.com/custodyledger/custodyledger/node/store"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -101,7 +102,7 @@ func (w *worker) submit(submission ledger.Submission) (outcome ledger.Outcome, c
 			p := up[w.random.IntN(len(up))]
 			ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 			var err error
-			outcome, err = p.replica.Submit(ctx, submission)
+			outcome, err = p.replica.Submit(ctx, submission, contract.UntilCommitted)
 			cancel()
 			switch {
 			case !p.server.HasPower(), errors.Is(err, consensus.ErrOutcomeUnknown):

@@ -33,6 +33,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/replica/roster"
 	"github.com/custodyledger/custodyledger/node/store"
 )
@@ -47,7 +48,7 @@ const CommandAheadMax = 30 * time.Second
 type Peers interface {
 	// Propose has a node propose a submission, if it is the leader, and returns
 	// with the raft index at which it was applied there.
-	Propose(ctx context.Context, node string, submission ledger.Submission) (ledger.Outcome, consensus.EntryID, error)
+	Propose(ctx context.Context, node string, submission ledger.Submission, wait contract.Wait) (ledger.Outcome, consensus.EntryID, error)
 	// ReadIndex asks a node, if it is the leader, for the raft entry from which on
 	// a read is linearizable.
 	ReadIndex(ctx context.Context, node string) (consensus.EntryID, error)

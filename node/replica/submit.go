@@ -13,41 +13,41 @@ import (
 
 // Submit has a submission recorded, or refused, and returns when this node has
 // applied it. It may be called on any node: one that does not lead forwards
-// the submission to the leader, once.
+// the submission to the leader, once. Submit itself never waits until the write is final.
 //
 // A rejection is an outcome, not an error. The errors are those of
 // consensus.Node.Propose: with *consensus.NotLeaderError, ErrCatchingUp,
 // ErrOverloaded, ErrDiskFull and ErrStopped nothing was recorded and nothing will be.
 // ErrOutcomeUnknown, also when ctx ends, says that only the ledger can tell, by
 // the event's id; to submit the same again is always safe.
-func (r *Replica) Submit(ctx context.Context, submission ledger.Submission) (ledger.Outcome, error) {
+func (r *Replica) Submit(ctx context.Context, submission ledger.Submission, wait contract.Wait) (ledger.Outcome, error) {
 	started := time.Now()
-	outcome, err := r.submit(ctx, submission)
+	outcome, err := r.submit(ctx, submission, wait)
 	r.metrics.observeSubmit(outcome, err, time.Since(started))
 	return outcome, err
 }
 
-func (r *Replica) submit(ctx context.Context, submission ledger.Submission) (ledger.Outcome, error) {
+func (r *Replica) submit(ctx context.Context, submission ledger.Submission, wait contract.Wait) (ledger.Outcome, error) {
 	if !r.enter() {
 		return ledger.Outcome{}, consensus.ErrOverloaded
 	}
 	defer r.leave()
-	outcome, _, err := r.propose(ctx, submission)
+	outcome, _, err := r.propose(ctx, submission, wait)
 	var elsewhere *consensus.NotLeaderError
 	if !errors.As(err, &elsewhere) || elsewhere.Leader == "" || elsewhere.Leader == r.self.Node {
 		return outcome, err
 	}
-	return r.forward(ctx, elsewhere.Leader, submission)
+	return r.forward(ctx, elsewhere.Leader, submission, wait)
 }
 
 // Propose is Submit without forwarding. It also gives the raft entry at which
 // the submission was applied; none for one that was refused before.
-func (r *Replica) Propose(ctx context.Context, submission ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
+func (r *Replica) Propose(ctx context.Context, submission ledger.Submission, wait contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
 	if !r.enter() {
 		return ledger.Outcome{}, consensus.EntryID{}, consensus.ErrOverloaded
 	}
 	defer r.leave()
-	return r.propose(ctx, submission)
+	return r.propose(ctx, submission, wait)
 }
 
 // enter takes a slot for one submission. It returns false if Config.SubmissionsMax submissions are in progress.
@@ -62,7 +62,7 @@ func (r *Replica) enter() bool {
 
 func (r *Replica) leave() { <-r.slots }
 
-func (r *Replica) propose(ctx context.Context, submission ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
+func (r *Replica) propose(ctx context.Context, submission ledger.Submission, wait contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
 	if err := r.mayPropose(); err != nil {
 		return ledger.Outcome{}, consensus.EntryID{}, err
 	}
@@ -72,7 +72,7 @@ func (r *Replica) propose(ctx context.Context, submission ledger.Submission) (le
 		return ledger.Outcome{Rejection: rejection}, consensus.EntryID{}, nil
 	}
 	item.Deliver = func(result any, position int, err error) { done <- submitResultOf(result, position, err) }
-	item.Deferrable = contract.WaitsForFinal(ctx)
+	item.Deferrable = wait == contract.UntilFinal
 	r.remember(submission)
 	if err := r.batcher.Submit(item); err != nil {
 		return ledger.Outcome{}, consensus.EntryID{}, err
@@ -123,7 +123,7 @@ func (r *Replica) remember(submission ledger.Submission) {
 
 // forward has the leader propose a submission, and answers from this node's own work. Each receipt must match an entry
 // that this node has applied, and a refusal must be one that this node has reached itself.
-func (r *Replica) forward(ctx context.Context, leader string, submission ledger.Submission) (ledger.Outcome, error) {
+func (r *Replica) forward(ctx context.Context, leader string, submission ledger.Submission, wait contract.Wait) (ledger.Outcome, error) {
 	item, rejection := newItem(submission)
 	if rejection != nil {
 		return ledger.Outcome{Rejection: rejection}, nil
@@ -132,7 +132,7 @@ func (r *Replica) forward(ctx context.Context, leader string, submission ledger.
 	defer stop()
 	r.metrics.forwarded.Inc()
 	r.remember(submission)
-	told, entry, err := r.peers.Propose(ctx, leader, submission)
+	told, entry, err := r.peers.Propose(ctx, leader, submission, wait)
 	if err != nil {
 		return ledger.Outcome{}, err
 	}

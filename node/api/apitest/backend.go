@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/api"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -62,7 +63,7 @@ func (b *Backend) Advance(by time.Duration) {
 }
 
 // Submit applies a submission.
-func (b *Backend) Submit(ctx context.Context, submission ledger.Submission) (ledger.Outcome, error) {
+func (b *Backend) Submit(ctx context.Context, submission ledger.Submission, _ contract.Wait) (ledger.Outcome, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if err := ctx.Err(); err != nil {
@@ -144,13 +145,13 @@ func (h *Hooked) LeaderElsewhere() string {
 }
 
 // Submit runs the hooks.
-func (h *Hooked) Submit(ctx context.Context, submission ledger.Submission) (ledger.Outcome, error) {
+func (h *Hooked) Submit(ctx context.Context, submission ledger.Submission, wait contract.Wait) (ledger.Outcome, error) {
 	if h.Before != nil {
 		if err := h.Before(ctx, submission); err != nil {
 			return ledger.Outcome{}, err
 		}
 	}
-	outcome, err := h.Backend.Submit(ctx, submission)
+	outcome, err := h.Backend.Submit(ctx, submission, wait)
 	if err == nil && h.After != nil {
 		if err := h.After(ctx, submission); err != nil {
 			return ledger.Outcome{}, err

@@ -27,6 +27,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/contract/login"
 	"github.com/custodyledger/custodyledger/node/office/mailbox"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
@@ -364,7 +365,7 @@ func (w *World) Offer(from *client.Author, item ledger.ItemID, prev ledger.Event
 // Record puts an event into the ledger without any server.
 func (w *World) Record(events ...ledger.SignedEvent) []ledger.Receipt {
 	w.TB.Helper()
-	outcome, err := w.Backend.Submit(w.TB.Context(), w.Submission(events...))
+	outcome, err := w.Backend.Submit(w.TB.Context(), w.Submission(events...), contract.UntilCommitted)
 	if err != nil {
 		w.TB.Fatal(err)
 	}

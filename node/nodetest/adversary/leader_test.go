@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/evidence"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/cosign"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -258,7 +259,7 @@ func TestLeaderInventsARefusal(t *testing.T) {
 	for _, index := range []uint64{0, 1} {
 		r.refusal.Store(&custodyv1.ProposeResponse{Failure: suspended, RaftIndex: index})
 		n.eventually(func() error {
-			outcome, err := honest[0].running.Replica().Submit(t.Context(), ledger.Submission{{VerifiedEvent: verified[0]}})
+			outcome, err := honest[0].running.Replica().Submit(t.Context(), ledger.Submission{{VerifiedEvent: verified[0]}}, contract.UntilCommitted)
 			if err == nil {
 				t.Fatalf("at Raft index %d, the follower answers with %v", index, outcome.Rejection)
 			}

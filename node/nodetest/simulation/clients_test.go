@@ -116,7 +116,7 @@ func (c *cluster) submitWaiting(m *member, final bool, event ledger.SignedEvent,
 	ctx, cancel := p.beginRequest()
 	defer cancel()
 	c.history.sent(event.ID())
-	outcome, err := p.replica.Submit(contract.WithFinal(ctx, final), ledger.Submission{{VerifiedEvent: verified[0], Openings: openings}})
+	outcome, err := p.replica.Submit(ctx, ledger.Submission{{VerifiedEvent: verified[0], Openings: openings}}, contract.WaitOf(final))
 	switch {
 	case !p.alive() || errors.Is(err, consensus.ErrOutcomeUnknown):
 	case err != nil || outcome.Rejection != nil:

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -53,9 +54,9 @@ func (p peers) callReplica(ctx context.Context, node string, serve func(context.
 	return err
 }
 
-func (p peers) Propose(ctx context.Context, node string, s ledger.Submission) (outcome ledger.Outcome, entry consensus.EntryID, err error) {
+func (p peers) Propose(ctx context.Context, node string, s ledger.Submission, wait contract.Wait) (outcome ledger.Outcome, entry consensus.EntryID, err error) {
 	err = p.callReplica(ctx, node, func(ctx context.Context, to *process) error {
-		outcome, entry, err = to.replica.Propose(ctx, s)
+		outcome, entry, err = to.replica.Propose(ctx, s, wait)
 		return err
 	})
 	return outcome, entry, err

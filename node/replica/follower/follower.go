@@ -156,7 +156,7 @@ func (f *Follower) WaitFinal(ctx context.Context, size uint64) (final store.Fina
 }
 
 // Submit always fails.
-func (f *Follower) Submit(context.Context, ledger.Submission) (ledger.Outcome, error) {
+func (f *Follower) Submit(context.Context, ledger.Submission, contract.Wait) (ledger.Outcome, error) {
 	return ledger.Outcome{}, errors.New("follower: the copy is read-only")
 }
 

@@ -212,8 +212,8 @@ func (c *Client) Rejoin(ctx context.Context, node string, server consensus.Serve
 
 // Propose has a node propose a submission, if it is the leader. All submissions
 // to one node share one stream.
-func (c *Client) Propose(ctx context.Context, node string, submission ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
-	p := &proposal{message: submissionMessage(submission), final: contract.WaitsForFinal(ctx), answered: make(chan struct{})}
+func (c *Client) Propose(ctx context.Context, node string, submission ledger.Submission, wait contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
+	p := &proposal{message: submissionMessage(submission), final: wait == contract.UntilFinal, answered: make(chan struct{})}
 	if proto.Size(p.message) > submissionBytesMax {
 		// Sent, it would end the stream for everybody.
 		return ledger.Outcome{Rejection: ledger.RejectField(ledger.GroupTooLarge, "group",

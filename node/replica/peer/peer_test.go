@@ -68,15 +68,15 @@ func certificate(t *testing.T) tls.Certificate {
 
 // backend answers as its fields say.
 type backend struct {
-	propose func(context.Context, ledger.Submission) (ledger.Outcome, consensus.EntryID, error)
+	propose func(context.Context, ledger.Submission, contract.Wait) (ledger.Outcome, consensus.EntryID, error)
 	err     error
 	entries [][]byte
 	opening ledger.Opening
 	rejoin  func(consensus.ServerID) error
 }
 
-func (b *backend) Propose(ctx context.Context, s ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
-	return b.propose(ctx, s)
+func (b *backend) Propose(ctx context.Context, s ledger.Submission, wait contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
+	return b.propose(ctx, s, wait)
 }
 
 func (b *backend) ReadIndex(context.Context) (consensus.EntryID, error) {
@@ -161,10 +161,10 @@ func TestOutcomesComeBack(t *testing.T) {
 		"no receipts": {ledger.Outcome{}, nil, is(consensus.ErrOutcomeUnknown)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			client, _, trade := connected(t, &backend{propose: func(context.Context, ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
+			client, _, trade := connected(t, &backend{propose: func(context.Context, ledger.Submission, contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
 				return c.outcome, consensus.EntryID{Index: 9, Term: 4}, c.err
 			}})
-			if outcome, entry, err := client.Propose(t.Context(), "b", trade.Admit()); !c.want(outcome, entry, err) {
+			if outcome, entry, err := client.Propose(t.Context(), "b", trade.Admit(), contract.UntilCommitted); !c.want(outcome, entry, err) {
 				t.Errorf("got %+v, %v, %v", outcome, entry, err)
 			}
 		})
@@ -177,7 +177,7 @@ func is(want error) func(ledger.Outcome, consensus.EntryID, error) bool {
 
 func TestManySubmissionsShareAStream(t *testing.T) {
 	var got atomic.Int64
-	client, _, trade := connected(t, &backend{propose: func(_ context.Context, s ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
+	client, _, trade := connected(t, &backend{propose: func(_ context.Context, s ledger.Submission, _ contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
 		got.Add(1)
 		for _, candidate := range s {
 			if len(candidate.Openings) == 0 {
@@ -194,7 +194,7 @@ func TestManySubmissionsShareAStream(t *testing.T) {
 	for i := range 500 {
 		submission := submissions[i%len(submissions)]
 		done.Go(func() {
-			outcome, entry, err := client.Propose(t.Context(), "b", submission)
+			outcome, entry, err := client.Propose(t.Context(), "b", submission, contract.UntilCommitted)
 			if err != nil || entry.Index != 6 || outcome.Receipts[0] != receiptsFor(submission, 5).Receipts[0] {
 				t.Errorf("got %+v, %v, %v", outcome, entry, err)
 			}
@@ -208,7 +208,7 @@ func TestManySubmissionsShareAStream(t *testing.T) {
 
 // TestTheLeaderVerifiesAgain has a node forward what it should not have taken.
 func TestTheLeaderVerifiesAgain(t *testing.T) {
-	client, _, trade := connected(t, &backend{propose: func(_ context.Context, s ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
+	client, _, trade := connected(t, &backend{propose: func(_ context.Context, s ledger.Submission, _ contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
 		t.Error("proposed")
 		return receiptsFor(s, 1), consensus.EntryID{Index: 1}, nil
 	}})
@@ -236,7 +236,7 @@ func TestTheLeaderVerifiesAgain(t *testing.T) {
 		{opening, ledger.OpeningMismatch},
 		{nil, ledger.MissingField},
 	} {
-		outcome, entry, err := client.Propose(t.Context(), "b", c.submission)
+		outcome, entry, err := client.Propose(t.Context(), "b", c.submission, contract.UntilCommitted)
 		if err != nil || outcome.Rejection == nil || outcome.Rejection.Reason != c.want || entry != (consensus.EntryID{}) {
 			t.Errorf("expected %s, got %+v, %v, %v", c.want, outcome, entry, err)
 		}
@@ -245,7 +245,7 @@ func TestTheLeaderVerifiesAgain(t *testing.T) {
 
 func TestABrokenConnectionLeavesTheOutcomeUnknown(t *testing.T) {
 	arrived, release := make(chan struct{}), make(chan struct{})
-	b := &backend{propose: func(ctx context.Context, s ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
+	b := &backend{propose: func(ctx context.Context, s ledger.Submission, _ contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
 		close(arrived)
 		<-release
 		return receiptsFor(s, 1), consensus.EntryID{Index: 1}, nil
@@ -254,7 +254,7 @@ func TestABrokenConnectionLeavesTheOutcomeUnknown(t *testing.T) {
 	submission := trade.Admit()
 	failed := make(chan error)
 	go func() {
-		_, _, err := client.Propose(t.Context(), "b", submission)
+		_, _, err := client.Propose(t.Context(), "b", submission, contract.UntilCommitted)
 		failed <- err
 	}()
 	<-arrived
@@ -271,7 +271,7 @@ func TestABrokenConnectionLeavesTheOutcomeUnknown(t *testing.T) {
 	// Nobody serves there any more: nothing is sent, the outcome is none.
 	var notLeader *consensus.NotLeaderError
 	for range 3 {
-		_, _, err := client.Propose(t.Context(), "b", submission)
+		_, _, err := client.Propose(t.Context(), "b", submission, contract.UntilCommitted)
 		if !errors.As(err, &notLeader) && !errors.Is(err, consensus.ErrOutcomeUnknown) {
 			t.Errorf("got %v", err)
 		}
@@ -280,12 +280,12 @@ func TestABrokenConnectionLeavesTheOutcomeUnknown(t *testing.T) {
 
 func TestAContextThatEndsLeavesTheOutcomeUnknown(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	client, _, trade := connected(t, &backend{propose: func(served context.Context, s ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
+	client, _, trade := connected(t, &backend{propose: func(served context.Context, s ledger.Submission, _ contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
 		cancel()
 		<-served.Done()
 		return ledger.Outcome{}, consensus.EntryID{}, served.Err()
 	}})
-	if _, _, err := client.Propose(ctx, "b", trade.Admit()); !errors.Is(err, consensus.ErrOutcomeUnknown) {
+	if _, _, err := client.Propose(ctx, "b", trade.Admit(), contract.UntilCommitted); !errors.Is(err, consensus.ErrOutcomeUnknown) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -296,17 +296,17 @@ func TestUnreachableNode(t *testing.T) {
 	client := NewClient(portA)
 	trade := storetest.NewTrade(storetest.Pseudorandom(12))
 	var notLeader *consensus.NotLeaderError
-	if _, _, err := client.Propose(t.Context(), "b", trade.Admit()); !errors.As(err, &notLeader) {
+	if _, _, err := client.Propose(t.Context(), "b", trade.Admit(), contract.UntilCommitted); !errors.As(err, &notLeader) {
 		t.Errorf("propose: %v", err)
 	}
 	if _, err := client.ReadIndex(t.Context(), "b"); !errors.As(err, &notLeader) {
 		t.Errorf("read index: %v", err)
 	}
-	if _, _, err := client.Propose(t.Context(), "stranger", trade.Admit()); !errors.As(err, &notLeader) {
+	if _, _, err := client.Propose(t.Context(), "stranger", trade.Admit(), contract.UntilCommitted); !errors.As(err, &notLeader) {
 		t.Errorf("a node that is none: %v", err)
 	}
 	must(t, client.Close())
-	if _, _, err := client.Propose(t.Context(), "b", trade.Admit()); !errors.Is(err, consensus.ErrStopped) {
+	if _, _, err := client.Propose(t.Context(), "b", trade.Admit(), contract.UntilCommitted); !errors.Is(err, consensus.ErrStopped) {
 		t.Errorf("after close: %v", err)
 	}
 }
@@ -374,17 +374,17 @@ func TestANodeRejoinsForItselfOnly(t *testing.T) {
 }
 
 func TestTheLeaderLearnsWhoWaitsForFinal(t *testing.T) {
-	told := make(chan bool, 1)
-	client, _, trade := connected(t, &backend{propose: func(ctx context.Context, _ ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
-		told <- contract.WaitsForFinal(ctx)
+	told := make(chan contract.Wait, 1)
+	client, _, trade := connected(t, &backend{propose: func(_ context.Context, _ ledger.Submission, wait contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
+		told <- wait
 		return ledger.Outcome{}, consensus.EntryID{}, consensus.ErrOverloaded
 	}})
-	for _, waits := range []bool{true, false} {
-		if _, _, err := client.Propose(contract.WithFinal(t.Context(), waits), "b", trade.Admit()); !errors.Is(err, consensus.ErrOverloaded) {
+	for _, wait := range []contract.Wait{contract.UntilFinal, contract.UntilCommitted} {
+		if _, _, err := client.Propose(t.Context(), "b", trade.Admit(), wait); !errors.Is(err, consensus.ErrOverloaded) {
 			t.Fatal(err)
 		}
-		if got := <-told; got != waits {
-			t.Errorf("the leader is told %t, want %t", got, waits)
+		if got := <-told; got != wait {
+			t.Errorf("the leader is told %d, want %d", got, wait)
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -66,7 +67,7 @@ func TestRunWithAllOpenings(t *testing.T) {
 // keep their answers.
 func TestSubmissionTooLongToSend(t *testing.T) {
 	held, release := make(chan struct{}), make(chan struct{})
-	client, _, trade := connected(t, &backend{propose: func(_ context.Context, s ledger.Submission) (ledger.Outcome, consensus.EntryID, error) {
+	client, _, trade := connected(t, &backend{propose: func(_ context.Context, s ledger.Submission, _ contract.Wait) (ledger.Outcome, consensus.EntryID, error) {
 		close(held)
 		<-release
 		return receiptsFor(s, 5), consensus.EntryID{Index: 6}, nil
@@ -74,7 +75,7 @@ func TestSubmissionTooLongToSend(t *testing.T) {
 	one := trade.Admit()
 	beside := make(chan error, 1)
 	go func() {
-		_, _, err := client.Propose(t.Context(), "b", one)
+		_, _, err := client.Propose(t.Context(), "b", one, contract.UntilCommitted)
 		beside <- err
 	}()
 	<-held
@@ -82,7 +83,7 @@ func TestSubmissionTooLongToSend(t *testing.T) {
 	for each := proto.Size(submissionMessage(one)); len(long)*each < messageBytesMax; {
 		long = append(long, one...)
 	}
-	outcome, _, err := client.Propose(t.Context(), "b", long)
+	outcome, _, err := client.Propose(t.Context(), "b", long, contract.UntilCommitted)
 	close(release)
 	if err != nil || outcome.Rejection == nil || outcome.Rejection.Reason != ledger.GroupTooLarge {
 		t.Errorf("a submission of more than %d bytes: %+v, %v", messageBytesMax, outcome, err)

@@ -45,7 +45,7 @@ const (
 // Backend is what a node does for the others. Propose and ReadIndex answer at
 // the leader only.
 type Backend interface {
-	Propose(context.Context, ledger.Submission) (ledger.Outcome, consensus.EntryID, error)
+	Propose(context.Context, ledger.Submission, contract.Wait) (ledger.Outcome, consensus.EntryID, error)
 	ReadIndex(context.Context) (consensus.EntryID, error)
 	Entries(from, to uint64, each func(entry []byte, openings []ledger.Opening) error) error
 	Consistency(from, to uint64) ([]merkle.Hash, error)
@@ -208,7 +208,7 @@ func (c *calls) work(ctx context.Context, requests <-chan *custodyv1.ProposeRequ
 			}
 			slots <- struct{}{}
 			open.Go(func() {
-				outcome, entry, err := c.backend.Propose(contract.WithFinal(ctx, run[i].WaitsForFinal), admitted.submission)
+				outcome, entry, err := c.backend.Propose(ctx, admitted.submission, contract.WaitOf(run[i].WaitsForFinal))
 				responses <- responseOf(admitted.sequence, outcome, entry, err)
 				<-slots
 			})

@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -51,7 +52,7 @@ func (m *market) of(party ledger.PartyID) *client.Author {
 func (m *market) happens(signed ledger.SignedEvent, err error) {
 	m.TB.Helper()
 	submission := m.Submission(m.Signed(signed, err))
-	outcome, err := m.Backend.Submit(m.TB.Context(), submission)
+	outcome, err := m.Backend.Submit(m.TB.Context(), submission, contract.UntilCommitted)
 	if err != nil {
 		m.TB.Fatal(err)
 	}

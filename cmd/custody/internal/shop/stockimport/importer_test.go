@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
+	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
@@ -24,9 +25,9 @@ type swallowing struct {
 	lies atomic.Bool
 }
 
-func (s *swallowing) Submit(ctx context.Context, submission ledger.Submission) (outcome ledger.Outcome, err error) {
+func (s *swallowing) Submit(ctx context.Context, submission ledger.Submission, wait contract.Wait) (outcome ledger.Outcome, err error) {
 	if !s.lies.Load() {
-		return s.Hooked.Submit(ctx, submission)
+		return s.Hooked.Submit(ctx, submission, wait)
 	}
 	for i, candidate := range submission {
 		outcome.Receipts = append(outcome.Receipts, ledger.Receipt{Event: candidate.ID, Index: 2 + uint64(i), RecordedAt: 1, Leaf: [32]byte{1}})
