@@ -20,8 +20,8 @@ func TestNodeMoves(t *testing.T) {
 	knows := func() {
 		t.Helper()
 		eventually(t, func() error {
-			at, err := other.running.book.Peer(moved.id())
-			if told := other.running.book.Client(moved.id()); err != nil || at != peer || told != client {
+			at, err := other.running.peers.book.Peer(moved.id())
+			if told := other.running.peers.book.Client(moved.id()); err != nil || at != peer || told != client {
 				return fmt.Errorf("nodes reach it at %s, clients at %s: %v", at, told, err)
 			}
 			return nil
@@ -30,7 +30,7 @@ func TestNodeMoves(t *testing.T) {
 	knows()
 	c.stop(other)
 	c.start(other)
-	if at, err := other.running.book.Peer(moved.id()); err != nil || at != peer {
+	if at, err := other.running.peers.book.Peer(moved.id()); err != nil || at != peer {
 		t.Errorf("after a restart: %s, %v", at, err)
 	}
 	c.awaitReady(other)

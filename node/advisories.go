@@ -78,7 +78,7 @@ func (n *Node) indexAdvisories() {
 // activity returns a number that rises with every entry and every call of a client.
 func (n *Node) activity() uint64 {
 	size, _ := n.store.Head()
-	return size + n.api.Calls()
+	return size + n.api.Load().Calls()
 }
 
 // indexPace is the situation after one batch of indexing.

@@ -64,7 +64,7 @@ func TestOnlyTheTrueAdvisoriesGetAQuorum(t *testing.T) {
 	// The first node asks for signatures on the true list, and on one without the advisory.
 	signs := func(node string, l advisory.List) error {
 		digest := sha256.Sum256(l.Payload())
-		return second(first.running.calls.SignAdvisories(ctx, node, &custodyv1.SignAdvisoriesRequest{
+		return second(first.running.peers.calls.SignAdvisories(ctx, node, &custodyv1.SignAdvisoriesRequest{
 			Size: l.Size, Subjects: []*custodyv1.AdvisorySubject{{Item: l.Item[:], CutOff: l.CutOff}}, Digest: digest[:],
 		}))
 	}

@@ -27,9 +27,10 @@ func (n *Node) checkHealth() {
 	if err := n.disk.check(); err != nil {
 		full = err.Error()
 	}
-	n.cosigner.SetAlarm(alarmDiskLow, n.disk.warning())
-	n.cosigner.SetAlarm(alarmDiskFull, full)
-	n.cosigner.SetAlarm(alarmStuck, n.Replica().Stuck())
+	cosigner := n.cosigner.Load()
+	cosigner.SetAlarm(alarmDiskLow, n.disk.warning())
+	cosigner.SetAlarm(alarmDiskFull, full)
+	cosigner.SetAlarm(alarmStuck, n.Replica().Stuck())
 }
 
 // Kinds of alarms about members.
@@ -79,10 +80,11 @@ func (n *Node) watchMembers(clock func() time.Time) {
 		if len(silent) > 0 {
 			silent = append(silent, "ask `custodyd status --check-restart` before you restart this node")
 		}
-		n.cosigner.SetAlarm(alarmMemberSilent, strings.Join(silent, "; "))
-		n.cosigner.SetAlarm(alarmVoterUnreachable, strings.Join(unreachable, "; "))
-		n.cosigner.SetAlarm(alarmChangeStuck, stuck)
-		n.cosigner.SetAlarm(alarmNotMember, n.notMember())
+		cosigner := n.cosigner.Load()
+		cosigner.SetAlarm(alarmMemberSilent, strings.Join(silent, "; "))
+		cosigner.SetAlarm(alarmVoterUnreachable, strings.Join(unreachable, "; "))
+		cosigner.SetAlarm(alarmChangeStuck, stuck)
+		cosigner.SetAlarm(alarmNotMember, n.notMember())
 	})
 }
 

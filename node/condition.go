@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/custodyledger/custodyledger/node/api"
@@ -10,15 +11,25 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
+// condition is what keeps a node from serving. Any goroutine may set or read it.
+type condition struct {
+	failed    atomic.Bool // Node.fatal has its error, or is about to
+	stopping  atomic.Bool
+	joining   atomic.Bool // a restored or rejoining server has not got its vote yet, or has not caught up
+	faulty    atomic.Bool // a mistake of this program was caught
+	forked    atomic.Bool // the node answers only its peers, and then exits
+	waitsLong atomic.Bool // the start has waited for peers longer than an ordinary restart does
+}
+
 // describe adds to a status why the node does not serve, if it does not.
 func (n *Node) describe(status *custodyv1.GetStatusResponse) {
 	status.NotReady = n.NotReady()
 	status.Settings = &custodyv1.NodeSettings{WaitForAllPeers: n.config.WaitForAllPeers}
 	replica, waitsFor := n.Replica(), n.waitsFor()
 	switch {
-	case n.forked.Load():
+	case n.condition.forked.Load():
 		status.Hindrance = custodyv1.Hindrance_HINDRANCE_FORKED
-	case len(waitsFor) > 0 && n.waitsLong.Load():
+	case len(waitsFor) > 0 && n.condition.waitsLong.Load():
 		status.Hindrance, status.WaitsFor = custodyv1.Hindrance_HINDRANCE_WAITING, waitsFor
 	case replica != nil && replica.Replaced():
 		status.Hindrance = custodyv1.Hindrance_HINDRANCE_REPLACED

@@ -37,8 +37,8 @@ func (n *Node) openStore() (err error) {
 	if err := datadir.KnownDamage(n.config.DataDir); err != nil {
 		return err
 	}
-	memTableBytes := uint64(n.logFileBytes)
-	if n.private != nil {
+	memTableBytes := uint64(n.options.LogFileBytes)
+	if n.options.Private != nil {
 		memTableBytes = privateMemTableBytes
 	}
 	n.store, err = datadir.OpenLedger(n.config.DataDir, store.Options{

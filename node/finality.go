@@ -23,7 +23,7 @@ import (
 )
 
 // startCosigner makes what answers the other nodes before raft runs.
-func (n *Node) startCosigner(identity *identity.Identity, file []byte, folder datadir.Server, options Options) error {
+func (n *Node) startCosigner(identity *identity.Identity, file []byte, folder datadir.Server) error {
 	var witnesses []cosign.Witness
 	for _, w := range n.config.Witnesses {
 		witness, err := cosign.ParseWitness(w.Name, w.VKey, w.URL)
@@ -40,25 +40,24 @@ func (n *Node) startCosigner(identity *identity.Identity, file []byte, folder da
 	n.registry.MustRegister(kept.Metric())
 	cosigner, err := cosign.New(cosign.Config{
 		Node: n.server.Node, LedgerID: n.id, Genesis: n.genesis, GenesisFile: file,
-		Keys: identity.Keys(), Ledger: ownLedger{n}, Peers: cosignCalls{n.calls, ownLedger{n}}, Snapshot: n.store.Snapshot, Members: n.roster,
-		IsSetAside: func(node string) bool { return n.roster.AsideUntil(node, options.Clock()) > 0 },
-		Lists:      n.advisories.Payloads, SignLists: n.calls.SignAdvisories,
-		Summarize: summaries.New(n.genesis, n.advisories).Payloads, SignSummaries: n.calls.SignSummaries,
-		Endorse: new(access.Cache).Endorse, SignEndorsement: n.calls.SignEndorsement,
+		Keys: identity.Keys(), Ledger: ownLedger{n}, Peers: cosignCalls{n.peers.calls, ownLedger{n}}, Snapshot: n.store.Snapshot, Members: n.roster,
+		IsSetAside: func(node string) bool { return n.roster.AsideUntil(node, n.options.Clock()) > 0 },
+		Lists:      n.advisories.Payloads, SignLists: n.peers.calls.SignAdvisories,
+		Summarize: summaries.New(n.genesis, n.advisories).Payloads, SignSummaries: n.peers.calls.SignSummaries,
+		Endorse: new(access.Cache).Endorse, SignEndorsement: n.peers.calls.SignEndorsement,
 		Rejoining:       folder.Origin == datadir.OriginRejoined && !folder.Joined,
 		WaitForAllPeers: n.config.WaitForAllPeers,
 		Witnesses:       witnesses, WitnessWait: n.config.WitnessWait, Keep: kept.Keep, Stop: n.stopProcess, NoteFork: n.rememberStop,
-		Clock: options.Clock, Logger: n.logger, Metrics: n.registry,
+		Clock: n.options.Clock, Logger: n.logger, Metrics: n.registry,
 	})
-	n.cosigner = cosigner
-	n.recalling.Store(cosigner)
+	n.cosigner.Store(cosigner)
 	return err
 }
 
 // saveEvidence keeps what replica found: a final note that contradicts this
 // ledger.
 func (n *Node) saveEvidence(kind string, own, note []byte) {
-	if head, err := checkpoint.Parse(own); err == nil && n.cosigner.Contradicted(head, note) {
+	if head, err := checkpoint.Parse(own); err == nil && n.cosigner.Load().Contradicted(head, note) {
 		return
 	}
 	// Not signed by this node, so that it proves nothing to others; people see it.
@@ -314,10 +313,10 @@ type described struct {
 // Status implements api.Backend.
 func (d described) Status() *custodyv1.GetStatusResponse {
 	response := d.Replica.Status()
-	d.node.cosigner.Describe(response)
+	d.node.cosigner.Load().Describe(response)
 	d.node.describe(response)
 	for _, m := range response.Members {
-		m.ClientAddress = d.node.book.Client(m.NodeId)
+		m.ClientAddress = d.node.peers.book.Client(m.NodeId)
 	}
 	return response
 }

@@ -38,7 +38,7 @@ func (c *cluster) awaitFinal(size uint64, members ...*member) {
 		eventually(c.tb, func() error {
 			final, ok := m.running.store.Final()
 			if !ok || final.Size < size {
-				return fmt.Errorf("%s: final size %d of %d; alarms %q", m.id(), final.Size, size, m.running.cosigner.Alarms())
+				return fmt.Errorf("%s: final size %d of %d; alarms %q", m.id(), final.Size, size, m.running.cosigner.Load().Alarms())
 			}
 			note, err := checkpoint.ParseNote(final.Note)
 			if err == nil {
@@ -81,7 +81,7 @@ func TestEveryNodeHasTheFinalCheckpoint(t *testing.T) {
 	for _, m := range c.members {
 		status := &custodyv1.GetStatusResponse{}
 		eventually(t, func() error {
-			m.running.cosigner.Describe(status)
+			m.running.cosigner.Load().Describe(status)
 			if len(status.FinalCosigners) < 2 || status.FinalReceivedMs == 0 || status.FinalSize < size+3 {
 				return fmt.Errorf("status %v", status)
 			}
@@ -119,7 +119,7 @@ func TestStatementsOfSeveralAssociations(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	for _, m := range c.members {
-		stated, err := m.running.cosigner.Statements(ctx, size, stone.Item)
+		stated, err := m.running.cosigner.Load().Statements(ctx, size, stone.Item)
 		must(t, err)
 		final := stated[0]
 		verify(final, sign.StatementPayloadType)
@@ -128,11 +128,11 @@ func TestStatementsOfSeveralAssociations(t *testing.T) {
 		if statement.Item != stone.Item || statement.Size < size || statement.Custody.Party != dealer.Party() {
 			t.Errorf("%+v", statement)
 		}
-		absence, err := m.running.cosigner.Absence(ctx, ledger.EventID{9}, 0)
+		absence, err := m.running.cosigner.Load().Absence(ctx, ledger.EventID{9}, 0)
 		must(t, err)
 		verify(absence, sign.AbsencePayloadType)
 	}
-	one := c.members[0].running.cosigner
+	one := c.members[0].running.cosigner.Load()
 	for name, err := range map[string]error{
 		cosign.NotFound: second(one.Statements(ctx, size, ledger.ItemID{9})),
 		cosign.TooEarly: second(one.Absence(ctx, ledger.EventID{9}, uint64(time.Now().Add(time.Hour).UnixMilli()))),
@@ -234,8 +234,8 @@ func (c *cluster) awaitCosigned(m *member, dealer trade.Dealer) {
 	eventually(c.tb, func() error {
 		c.awaitFinal(c.record(m, c.submission(c.registration(dealer))).Index+1, c.members...)
 		status := &custodyv1.GetStatusResponse{}
-		if m.running.cosigner.Describe(status); !slices.Contains(status.FinalCosigners, own.Association) {
-			return fmt.Errorf("signed by %v; alarms %q", status.FinalCosigners, m.running.cosigner.Alarms())
+		if m.running.cosigner.Load().Describe(status); !slices.Contains(status.FinalCosigners, own.Association) {
+			return fmt.Errorf("signed by %v; alarms %q", status.FinalCosigners, m.running.cosigner.Load().Alarms())
 		}
 		return nil
 	})
@@ -308,7 +308,7 @@ func TestAChangeOfKeysAndQuorum(t *testing.T) {
 	for _, m := range c.members {
 		eventually(t, func() error {
 			if policy := m.running.store.Policy(); policy.Quorum != 3 || policy.ID() == base {
-				return fmt.Errorf("%s: the policy is not handed over; alarms %q", m.id(), m.running.cosigner.Alarms())
+				return fmt.Errorf("%s: the policy is not handed over; alarms %q", m.id(), m.running.cosigner.Load().Alarms())
 			}
 			return nil
 		})
@@ -319,7 +319,7 @@ func TestAChangeOfKeysAndQuorum(t *testing.T) {
 	c.stop(m)
 	c.start(m)
 	c.awaitReady(m)
-	own, err := checkpoint.ParseNote(m.running.cosigner.OwnNote())
+	own, err := checkpoint.ParseNote(m.running.cosigner.Load().OwnNote())
 	must(t, err)
 	then := m.running.store.Governance().For(own.Size)
 	node, _ := then.Node(m.id())
@@ -333,7 +333,7 @@ func TestAChangeOfKeysAndQuorum(t *testing.T) {
 	final := func(m *member) (*checkpoint.Final, error) {
 		final, ok := m.running.store.Final()
 		if !ok || final.Size < size {
-			return nil, fmt.Errorf("%s: final size %d of %d; alarms %q", m.id(), final.Size, size, m.running.cosigner.Alarms())
+			return nil, fmt.Errorf("%s: final size %d of %d; alarms %q", m.id(), final.Size, size, m.running.cosigner.Load().Alarms())
 		}
 		note, err := checkpoint.ParseNote(final.Note)
 		if err != nil {

@@ -29,7 +29,7 @@ func startFollower(config config.Config, options Options) (*Node, error) {
 		return nil, err
 	}
 	n := newNode(config, options, identity.Name, genesis, file)
-	return n.launch(options, func(listeners listeners) error { return n.follow(identity, listeners) })
+	return n.launch(func(listeners listeners) error { return n.follow(identity, listeners) })
 }
 
 // followOthers keeps the follower connected to the other nodes that its copy names, until it stops.

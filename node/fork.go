@@ -14,28 +14,28 @@ import (
 const ForkNoticeDefault = 15 * time.Second
 
 // hasPeers reports whether there are other nodes, and this one answers them.
-func (n *Node) hasPeers() bool { return n.recalling.Load() != nil && len(n.roster.IDs()) > 1 }
+func (n *Node) hasPeers() bool { return n.cosigner.Load() != nil && len(n.roster.IDs()) > 1 }
 
 // endAfterFork ends the process, after giving the peers time to see the fork. A node that exited at once would take
 // its history with it, and the others would go on with theirs as if it had merely crashed.
 // Meanwhile the node neither signs, votes nor serves clients.
 func (n *Node) endAfterFork(err error) {
-	n.logger.Error("this ledger contradicts another node's; answering only peers until the node exits", "exits_in", n.forkNotice, "error", err)
-	n.recalling.Load().StopSigning(err)
-	n.forked.Store(true)
+	n.logger.Error("this ledger contradicts another node's; answering only peers until the node exits", "exits_in", n.options.ForkNotice, "error", err)
+	n.cosigner.Load().StopSigning(err)
+	n.condition.forked.Store(true)
 	go func() {
 		<-n.opened
 		if r := n.Replica(); r != nil {
 			r.Withdraw(err)
 		}
-		if n.api != nil {
+		if server := n.api.Load(); server != nil {
 			ctx, cancel := context.WithTimeout(context.Background(), webPatience)
 			defer cancel()
-			n.api.Shutdown(ctx)
+			server.Shutdown(ctx)
 			n.serveNotice()
 		}
 	}()
-	n.sleep(n.forkNotice)
+	n.sleep(n.options.ForkNotice)
 	n.fatal <- datadir.WithNextStep(n.config, err)
 }
 

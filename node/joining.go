@@ -28,7 +28,7 @@ func (n *Node) association() ledger.PartyID {
 func (n *Node) openJoining(genesis []byte, clock func() time.Time) custodyv1.JoinServiceServer {
 	service, err := joining.Open(joining.Config{
 		Dir: filepath.Join(n.config.DataDir, datadir.RequestsFolder), Genesis: genesis, Clock: clock, Random: rand.Reader,
-		Keys: governanceKeys{n}, KeepExpired: !n.cosigner.IsClockConfirmed(),
+		Keys: governanceKeys{n}, KeepExpired: !n.cosigner.Load().IsClockConfirmed(),
 	})
 	if err != nil {
 		n.logger.Error("failed to load invitations; inviting and joining are disabled", "error", err)

@@ -60,14 +60,14 @@ func closeUnlessGone(checkFolder, closeNode func() error) error {
 }
 
 func (n *Node) close() error {
-	n.stopping.Store(true)
+	n.condition.stopping.Store(true)
 	n.cancel()
 	for _, entrance := range n.entrances {
 		entrance.close()
 	}
-	if n.api != nil {
+	if server := n.api.Load(); server != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), callsPatience)
-		n.api.Shutdown(ctx)
+		server.Shutdown(ctx)
 		cancel()
 	}
 	n.running.Wait()
@@ -83,22 +83,22 @@ func (n *Node) close() error {
 	if n.backups != nil {
 		errs = append(errs, n.backups.Close())
 	}
-	if n.cosigner != nil {
-		errs = append(errs, n.cosigner.Close())
+	if cosigner := n.cosigner.Load(); cosigner != nil {
+		errs = append(errs, cosigner.Close())
 	}
 	if r := n.Replica(); r != nil {
 		errs = append(errs, r.Close())
 	}
-	if n.peers != nil {
-		n.peers.Stop()
+	if n.peers.server != nil {
+		n.peers.server.Stop()
 	}
-	if n.calls != nil {
-		errs = append(errs, n.calls.Close())
+	if n.peers.calls != nil {
+		errs = append(errs, n.peers.calls.Close())
 	}
-	if n.port != nil {
-		errs = append(errs, n.port.Close())
+	if n.peers.port != nil {
+		errs = append(errs, n.peers.port.Close())
 	}
-	for _, server := range []*web.Server{n.web, n.metrics, n.profiles} {
+	for _, server := range []*web.Server{n.http.web, n.http.metrics, n.http.profiles} {
 		if server != nil {
 			ctx, cancel := context.WithTimeout(context.Background(), webPatience)
 			errs = append(errs, server.Shutdown(ctx))
@@ -129,7 +129,7 @@ func (n *Node) followReadiness() {
 	for first := true; n.ctx.Err() == nil; first = false {
 		reasons := n.NotReady()
 		if first || !slices.Equal(reasons, last) {
-			n.api.SetServing(len(reasons) == 0)
+			n.api.Load().SetServing(len(reasons) == 0)
 			n.logger.Info("readiness", "ready", len(reasons) == 0, "reasons", reasons, "leader", n.leader())
 			last = reasons
 		}
@@ -195,7 +195,7 @@ func (n *Node) join(folder datadir.Server) {
 				if err := folder.Write(n.config.DataDir, keyfile.Write); err != nil {
 					n.logger.Error("joined the cluster but failed to save that; will retry at the next start", "error", err)
 				}
-				n.joining.Store(false)
+				n.condition.joining.Store(false)
 				return
 			}
 		}
@@ -206,7 +206,7 @@ func (n *Node) join(folder datadir.Server) {
 func (n *Node) joinAt(other string, logger *slog.Logger) bool {
 	ctx, cancel := context.WithTimeout(n.ctx, joinCallTimeout)
 	defer cancel()
-	err := n.calls.Rejoin(ctx, other, n.server)
+	err := n.peers.calls.Rejoin(ctx, other, n.server)
 	switch {
 	case err == nil:
 		n.logger.Info("joined the cluster", "server", n.server.String(), "leader", other)

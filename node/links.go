@@ -13,7 +13,7 @@ func (n *Node) answerLink(ctx context.Context, link ledger.ShareLink, version ui
 	if host := n.memberSite(); host != "" {
 		return nil, web.Moved(host)
 	}
-	server := n.links.Load()
+	server := n.api.Load()
 	if server == nil {
 		return nil, errors.New("the node is starting")
 	}

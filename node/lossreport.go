@@ -29,7 +29,7 @@ func (n *Node) takeReport(raw []byte) (alarmRaised bool, err error) {
 	if isRejoining := !r.Voter() || r.Live() != nil; isRejoining {
 		return false, nil
 	}
-	final, proven := n.cosigner.ProvesLoss(raw)
+	final, proven := n.cosigner.Load().ProvesLoss(raw)
 	if !proven {
 		return false, nil
 	}
@@ -86,5 +86,5 @@ func (n *Node) alarmWhileKept(alarm, kind, meaning string) {
 	if len(names) > 0 {
 		sentence = fmt.Sprintf("%s, which is kept as %s/%s", meaning, datadir.EvidenceFolder, names[0])
 	}
-	n.cosigner.SetAlarm(alarm, sentence)
+	n.cosigner.Load().SetAlarm(alarm, sentence)
 }

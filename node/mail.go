@@ -25,7 +25,7 @@ func (n *Node) openMail(clock func() time.Time) *api.Mail {
 	})
 	n.registry.MustRegister(s.Collectors()...)
 	n.every(mailSweepPause, func() {
-		if n.cosigner.IsClockConfirmed() { // by a clock that is far ahead, all mail has expired
+		if n.cosigner.Load().IsClockConfirmed() { // by a clock that is far ahead, all mail has expired
 			s.Sweep(n.ctx)
 		}
 	})

@@ -147,8 +147,8 @@ func (n *Node) followMembers(clock func() time.Time) {
 // admitPeers makes the peer port use the keys and addresses of these nodes.
 func (n *Node) admitPeers(nodes []ledger.PolicyNode) {
 	n.reloadTLS()
-	n.book.Follow(nodes)
-	n.port.SetKeys(pinsOf(nodes))
+	n.peers.book.Follow(nodes)
+	n.peers.port.SetKeys(pinsOf(nodes))
 }
 
 // saveMembersAtStop adds the changes of the last moment to the proof in the identity folder.
@@ -237,8 +237,8 @@ func (n *Node) reloadTLS() {
 // announceAddresses exchanges addresses, unless that would lead the others away from the server that replaced this one.
 func (n *Node) announceAddresses() {
 	if !n.Replica().Replaced() {
-		n.book.Exchange(n.ctx, n.calls)
-		n.port.CloseDetours()
+		n.peers.book.Exchange(n.ctx, n.peers.calls)
+		n.peers.port.CloseDetours()
 	}
 }
 
@@ -257,14 +257,14 @@ func (n *Node) refuseUnbegunRecovery(self *identity.Identity, folder datadir.Ser
 // checkPlace has a node without a leader ask the others whether a restored or rejoined copy has taken its place.
 // It asks at their client ports, where every release lists the cluster's servers.
 func (n *Node) checkPlace() {
-	if n.joining.Load() || n.leaderless() <= 0 {
+	if n.condition.joining.Load() || n.leaderless() <= 0 {
 		return
 	}
 	var others []ledger.Node
 	for _, member := range n.roster.State().InForce.Nodes {
 		if member.ID != n.server.Node {
 			other := reach.Node(member)
-			other.ClientAddress = n.book.Client(member.ID)
+			other.ClientAddress = n.peers.book.Client(member.ID)
 			others = append(others, other)
 		}
 	}

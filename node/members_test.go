@@ -376,8 +376,8 @@ func TestExpelledLeaderGetsNothing(t *testing.T) {
 	must(t, err)
 	c.start(target)
 	for _, m := range rest {
-		entries := target.running.calls.Entries(t.Context(), m.id(), 1, 2, func([]audit.Raw) error { return nil })
-		if entries == nil || target.running.calls.Rejoin(t.Context(), m.id(), server) == nil || m.running.Replica().Rejoin(t.Context(), server) == nil {
+		entries := target.running.peers.calls.Entries(t.Context(), m.id(), 1, 2, func([]audit.Raw) error { return nil })
+		if entries == nil || target.running.peers.calls.Rejoin(t.Context(), m.id(), server) == nil || m.running.Replica().Rejoin(t.Context(), server) == nil {
 			t.Errorf("%s serves the expelled node", m.id())
 		}
 	}

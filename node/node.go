@@ -86,7 +86,7 @@ func Run(ctx context.Context, config config.Config, options Options) error {
 	}
 	select {
 	case <-ctx.Done():
-		if n.failed.Load() {
+		if n.condition.failed.Load() {
 			n.cancel() // a node that is telling its peers of a fork stops that, and still reports the fork
 			return fmt.Errorf("%w: %w", ErrFatal, <-n.Fatal())
 		}
@@ -105,7 +105,9 @@ func Run(ctx context.Context, config config.Config, options Options) error {
 
 // Node is a running node, or a read-only follower.
 type Node struct {
+	// What the node is. These are set before anything runs.
 	config   config.Config
+	options  Options
 	name     string // the node's id, or the follower's name
 	logger   *slog.Logger
 	registry *prometheus.Registry
@@ -113,66 +115,71 @@ type Node struct {
 	genesis  *ledger.Genesis
 	server   consensus.ServerID
 	identity atomic.Pointer[identity.Identity] // replaced when it gains a TLS key
-	roster   *roster.Roster
-	cluster  uint32       // the number of the raft cluster that this process runs in
-	ledAt    atomic.Int64 // unix seconds at which a leader was last known
 	disk     *disk
-	folder   datadir.Guard
-	private  net.Listener // see Options.Private
+	shares   *share.Shares
 
-	logFileBytes int           // see Options.LogFileBytes
-	checkWrite   func() error  // see Options.CheckWrite
-	forkNotice   time.Duration // see Options.ForkNotice
-	opened       chan struct{} // closed when the start has ended, also with an error
-	scrubbed     prometheus.Gauge
-	fatal        chan error  // capacity 1
-	failed       atomic.Bool // fatal has its error, or is about to
-	stopping     atomic.Bool
-	joining      atomic.Bool // a restored or rejoining server has not got its vote yet, or has not caught up
-	faulty       atomic.Bool // a mistake of this program was caught
-	forked       atomic.Bool // the node answers only its peers, and then exits
-	waitsLong    atomic.Bool // the start has waited for peers longer than an ordinary restart does
+	// The services follow in the order of their start, and Close stops them. HTTP and the peers are answered while
+	// later services are still starting, so a service that they ask is an atomic pointer, which is nil until then.
 
-	// Each is stopped by Close, in the reverse of this order.
+	// 1. What is on disk, and what records the node's work.
 	store      *store.Store
-	signed     *signedKeeper // nil on a follower
+	folder     datadir.Guard
 	advisories *advisories.Index
+	addresses  Addresses
+	scrubbed   prometheus.Gauge
 	tracer     *tracing.Tracer // nil: nothing is traced
-	web        *web.Server
-	metrics    *web.Server // nil: web serves them
-	profiles   *web.Server // nil: they are not served
-	entrances  []*entrance // the client port, the dealers of the public port, and the operator's socket
-	port       *consensus.Peers
-	calls      *peer.Client
-	book       *datadir.AddressBook
-	evidence   *datadir.Evidence
-	shares     *share.Shares
-	cosigner   *cosign.Cosigner
-	recalling  atomic.Pointer[cosign.Cosigner] // cosigner again, for HTTP, which starts before it
-	peers      *peer.Server
-	replica    atomic.Pointer[replica.Replica] // HTTP and peers ask it while it is being started
-	api        *api.Server
-	links      atomic.Pointer[api.Server] // api again, for HTTP, which starts before it
-	backups    *backup.Server             // nil: none can be made while the node runs
-	public     *public.Server             // nil: the node has no public port
+	reads      *readlog.Log    // nil for a shop on its own
+	memberLog  *memberlog.Log  // nil there too, at a follower, and if its file is damaged
+	roster     *roster.Roster
+	cluster    uint32        // the number of the raft cluster that this process runs in
+	signed     *signedKeeper // nil on a follower
 
-	site     *siteWatch       // nil: it does not know its public address
-	schedule *backup.Schedule // nil: it makes no backups by itself
-	email    *email.Sender    // nil: it has no mail server
+	// 2. The ports that can say why the node is not ready yet.
+	http      httpServers
+	entrances []*entrance    // the client port, the dealers of the public port, and the operator's socket
+	public    *public.Server // nil: the node has no public port
 
-	reads     *readlog.Log   // nil for a shop on its own
-	memberLog *memberlog.Log // nil there too, at a follower, and if its file is damaged
-
-	// A read-only follower has these in place of peers, cosigner and replica.
+	// 3. Agreement with the other nodes.
+	peers    peerServices
+	evidence *datadir.Evidence
+	cosigner atomic.Pointer[cosign.Cosigner]
+	replica  atomic.Pointer[replica.Replica]
+	ledAt    atomic.Int64 // unix seconds at which a leader was last known
+	// A read-only follower has these two instead, and sets them before HTTP starts.
 	source   *grpc.ClientConn
 	follower *follower.Follower
 
+	// 4. Services for clients and the operator.
+	email    *email.Sender    // nil: it has no mail server
+	schedule *backup.Schedule // nil: it makes no backups by itself
+	api      atomic.Pointer[api.Server]
+	site     *siteWatch     // nil: it does not know its public address
+	backups  *backup.Server // nil: none can be made while the node runs
+
+	// How the node runs and ends.
+	condition condition
+	opened    chan struct{}  // closed when the start has ended, also with an error
+	fatal     chan error     // capacity 1
 	running   sync.WaitGroup // the goroutines of the node itself
 	ctx       context.Context
 	cancel    context.CancelFunc
 	closed    sync.Once
 	closeErr  error
-	addresses Addresses
+}
+
+// httpServers are the node's HTTP ports, apart from the public one.
+type httpServers struct {
+	web      *web.Server
+	metrics  *web.Server // nil: web serves them
+	profiles *web.Server // nil: they are not served
+}
+
+// peerServices connect a member's node with the other nodes.
+type peerServices struct {
+	book   *datadir.AddressBook
+	port   *consensus.Peers
+	calls  *peer.Client
+	server *peer.Server
 }
 
 // Addresses are where a node listens; they matter when its configuration asks
@@ -241,9 +248,9 @@ func startMember(ctx context.Context, config config.Config, options Options) (*N
 	}
 	n := newNode(config, options, server.Node, genesis, file)
 	n.server = server
-	n.joining.Store(!folder.Joined)
+	n.condition.joining.Store(!folder.Joined)
 	n.identity.Store(identity)
-	return n.launch(options, func(listeners listeners) error { return n.start(ctx, identity, file, folder, listeners, options) })
+	return n.launch(func(listeners listeners) error { return n.start(ctx, identity, file, folder, listeners) })
 }
 
 func newNode(config config.Config, options Options, name string, genesis *ledger.Genesis, file []byte) *Node {
@@ -251,8 +258,7 @@ func newNode(config config.Config, options Options, name string, genesis *ledger
 		config: config, name: name, logger: options.Logger.With("node", name), registry: prometheus.NewRegistry(),
 		id: ledger.GenesisID(file), genesis: genesis, fatal: make(chan error, 1),
 		disk:    &disk{dir: config.DataDir, reserveBytes: uint64(config.Limits.DiskReserveBytes)},
-		private: options.Private, checkWrite: options.CheckWrite, logFileBytes: options.LogFileBytes,
-		forkNotice: options.ForkNotice, opened: make(chan struct{}),
+		options: options, opened: make(chan struct{}),
 		shares: share.New(config.Limits.ShareEventsPerSecond, config.Limits.SubmissionsInFlight),
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
@@ -260,18 +266,18 @@ func newNode(config config.Config, options Options, name string, genesis *ledger
 }
 
 // launch opens what nodes and followers have alike, and has serve start the rest.
-func (n *Node) launch(options Options, serve func(listeners) error) (*Node, error) {
+func (n *Node) launch(serve func(listeners) error) (*Node, error) {
 	n.disk.measure()
 	n.logger.Info("ledger", "name", n.genesis.Name, "fingerprint", n.id.Fingerprint())
 	n.warnOfOpenReads()
 	started := make(chan error, 1)
 	go func() {
 		defer close(n.opened)
-		started <- n.open(options, serve)
+		started <- n.open(serve)
 	}()
 	select {
 	case err := <-started:
-		if err != nil && n.failed.Load() {
+		if err != nil && n.condition.failed.Load() {
 			return nil, fmt.Errorf("%w: %w", ErrFatal, <-n.fatal)
 		}
 		if err != nil {
@@ -284,7 +290,7 @@ func (n *Node) launch(options Options, serve func(listeners) error) (*Node, erro
 	}
 }
 
-func (n *Node) open(options Options, serve func(listeners) error) error {
+func (n *Node) open(serve func(listeners) error) error {
 	if err := n.openStore(); err != nil {
 		return err
 	}
@@ -303,7 +309,7 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 		return err
 	}
 	defer listeners.close() // those that nobody took
-	if err := n.registerMetrics(options); err != nil {
+	if err := n.registerMetrics(); err != nil {
 		return err
 	}
 	if c := n.config.Tracing; c.Endpoint != "" {
@@ -311,7 +317,7 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 			return err
 		}
 	}
-	n.openRecords(options.Clock)
+	n.openRecords(n.options.Clock)
 	if err := serve(listeners); err != nil {
 		return err
 	}
@@ -328,9 +334,9 @@ func (n *Node) open(options Options, serve func(listeners) error) error {
 	return nil
 }
 
-func (n *Node) start(ctx context.Context, identity *identity.Identity, file []byte, folder datadir.Server, listeners listeners, options Options) (err error) {
+func (n *Node) start(ctx context.Context, identity *identity.Identity, file []byte, folder datadir.Server, listeners listeners) (err error) {
 	n.logger.Info("raft", "server", n.server.String())
-	if err := n.openRoster(folder, options.Clock()); err != nil {
+	if err := n.openRoster(folder, n.options.Clock()); err != nil {
 		return err
 	}
 	_, err = identity.InGenesis(n.genesis)
@@ -344,35 +350,35 @@ func (n *Node) start(ctx context.Context, identity *identity.Identity, file []by
 		return err
 	}
 	n.ledAt.Store(time.Now().Unix())
-	if n.private == nil {
+	if n.options.Private == nil {
 		n.serveHTTP(listeners)
 	}
 	if err := n.openEntrances(listeners); err != nil {
 		return err
 	}
 	endNotice := func() {}
-	if n.private == nil {
+	if n.options.Private == nil {
 		endNotice = n.serveNotice()
 	}
-	if err := n.startPeers(identity, file, folder, listeners.take("peer"), options); err != nil {
+	if err := n.startPeers(identity, file, folder, listeners.take("peer")); err != nil {
 		return err
 	}
-	if err := n.recall(ctx, options); err != nil {
+	if err := n.recall(ctx); err != nil {
 		return err
 	}
-	if err := n.startReplica(identity, folder, options); err != nil {
+	if err := n.startReplica(identity, folder); err != nil {
 		return err
 	}
-	n.cosigner.Run()
-	n.followMembers(options.Clock)
-	n.watchMembers(options.Clock)
+	n.cosigner.Load().Run()
+	n.followMembers(n.options.Clock)
+	n.watchMembers(n.options.Clock)
 	n.openEmail(identity.Part.Association.Name)
-	n.scheduleBackups(options.Clock)
+	n.scheduleBackups(n.options.Clock)
 	endNotice()
-	if err := n.startAPI(identity, file, folder, options.Clock); err != nil {
+	if err := n.startAPI(identity, file, folder, n.options.Clock); err != nil {
 		return err
 	}
-	if n.private == nil {
+	if n.options.Private == nil {
 		if n.backups, err = backup.Serve(n.config.DataDir, recordedBackups{n}, n.logger); err != nil {
 			n.logger.Warn("backup socket unavailable; stop the node to back it up", "error", err)
 		}
@@ -407,8 +413,8 @@ func (l listeners) close() {
 }
 
 func (n *Node) listen() (listeners, error) {
-	if n.private != nil {
-		return listeners{"client": operatorListener{n.private}, "peer": newDeafListener()}, nil
+	if n.options.Private != nil {
+		return listeners{"client": operatorListener{n.options.Private}, "peer": newDeafListener()}, nil
 	}
 	all := listeners{}
 	ports := []struct {
@@ -436,7 +442,7 @@ func (n *Node) listen() (listeners, error) {
 	return all, nil
 }
 
-func (n *Node) registerMetrics(options Options) error {
+func (n *Node) registerMetrics() error {
 	size := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "custody", Name: "ledger_entries", Help: "Entries that this node has."},
 		func() float64 { size, _ := n.store.Head(); return float64(size) })
 	disk := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "custody", Name: "store_bytes", Help: "Disk space of the ledger, the raft log apart."},
@@ -460,11 +466,11 @@ func (n *Node) registerMetrics(options Options) error {
 	n.scrubbed = prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "custody", Name: "store_scrubbed_timestamp_seconds",
 		Help: "When the last check of the whole stored ledger ended without finding damage; 0 before the first."})
 	all := append(n.disk.metrics(), n.scrubbed, size, disk, ready, leader, build)
-	if dropped := options.DroppedLogLines; dropped != nil {
+	if dropped := n.options.DroppedLogLines; dropped != nil {
 		all = append(all, prometheus.NewCounterFunc(prometheus.CounterOpts{Namespace: "custody", Name: "log_dropped_lines_total",
 			Help: "Log lines that were dropped because standard error did not take them."}, func() float64 { return float64(dropped()) }))
 	}
-	if options.ProcessMetrics {
+	if n.options.ProcessMetrics {
 		all = append(all, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 		if err := consensus.InstallMetrics(n.registry); err != nil {
 			return err
@@ -479,31 +485,32 @@ func (n *Node) registerMetrics(options Options) error {
 }
 
 // startPeers begins to answer the other nodes, what needs no raft at first.
-func (n *Node) startPeers(identity *identity.Identity, file []byte, folder datadir.Server, listener net.Listener, options Options) error {
-	nodes := n.roster.Nodes(options.Clock())
-	n.book = datadir.OpenAddressBook(n.config, n.server.Node, nodes, options.Clock, n.logger)
+func (n *Node) startPeers(identity *identity.Identity, file []byte, folder datadir.Server, listener net.Listener) error {
+	nodes := n.roster.Nodes(n.options.Clock())
+	n.peers.book = datadir.OpenAddressBook(n.config, n.server.Node, nodes, n.options.Clock, n.logger)
 	var err error
-	if n.port, err = consensus.ListenPeers(consensus.PeersConfig{
+	if n.peers.port, err = consensus.ListenPeers(consensus.PeersConfig{
 		Node: n.server.Node, LedgerID: n.id, Certificate: identity.TLS, Keys: pinsOf(nodes),
 		Choose:  n.peerCertificate,
-		Address: n.book.Peer, Fallbacks: n.book.Fallbacks, Listener: listener, Logger: countRepeats(n.logger),
+		Address: n.peers.book.Peer, Fallbacks: n.peers.book.Fallbacks, Listener: listener, Logger: countRepeats(n.logger),
 	}); err != nil {
 		listener.Close()
 		return err
 	}
-	n.calls = peer.NewClient(n.port)
-	if err := n.startCosigner(identity, file, folder, options); err != nil {
+	n.peers.calls = peer.NewClient(n.peers.port)
+	if err := n.startCosigner(identity, file, folder); err != nil {
 		return err
 	}
-	backend := forPeers{Cosigner: n.cosigner, ownLedger: ownLedger{n}, AddressBook: n.book}
-	n.peers = peer.Serve(n.port.GRPC(), peer.ServerConfig{
-		Backend: backend, Responder: backend, Governor: backend, Adviser: n.cosigner, Summarizer: n.cosigner, Logger: countRepeats(n.logger),
+	cosigner := n.cosigner.Load()
+	backend := forPeers{Cosigner: cosigner, ownLedger: ownLedger{n}, AddressBook: n.peers.book}
+	n.peers.server = peer.Serve(n.peers.port.GRPC(), peer.ServerConfig{
+		Backend: backend, Responder: backend, Governor: backend, Adviser: cosigner, Summarizer: cosigner, Logger: countRepeats(n.logger),
 		Reads: n.reads,
 	})
 	return nil
 }
 
-func (n *Node) startReplica(identity *identity.Identity, folder datadir.Server, options Options) error {
+func (n *Node) startReplica(identity *identity.Identity, folder datadir.Server) error {
 	metrics, err := replica.NewMetrics(n.registry)
 	if err != nil {
 		return err
@@ -511,14 +518,15 @@ func (n *Node) startReplica(identity *identity.Identity, folder datadir.Server, 
 	if err := datadir.CheckRaftFolder(n.config.DataDir); err != nil {
 		return err
 	}
+	cosigner := n.cosigner.Load()
 	r, err := replica.Start(replica.Config{
 		Server: n.server, Mode: folder.Mode(), Store: n.store, RaftDir: filepath.Join(n.config.DataDir, datadir.RaftFolder),
-		Port: n.port, Peers: n.calls, Governing: n.calls, Roster: n.roster,
-		Statement: identity.Keys().Statement, MayLead: n.cosigner.MayLead, SaveEvidence: n.saveEvidence,
+		Port: n.peers.port, Peers: n.peers.calls, Governing: n.peers.calls, Roster: n.roster,
+		Statement: identity.Keys().Statement, MayLead: cosigner.MayLead, SaveEvidence: n.saveEvidence,
 		CheckSpace: n.disk.check, CheckFiles: n.folder.Check, Metrics: metrics, Logger: countRepeats(n.logger),
-		Clock: options.Clock, ConfirmedTime: n.cosigner.ConfirmedTime,
+		Clock: n.options.Clock, ConfirmedTime: cosigner.ConfirmedTime,
 		HeartbeatTimeout: n.config.Raft.HeartbeatTimeout, WriteTimeout: n.config.Raft.WriteTimeout, ApplyTimeout: n.config.Raft.ApplyTimeout,
-		LogFileBytes:   n.logFileBytes,
+		LogFileBytes:   n.options.LogFileBytes,
 		SubmissionsMax: n.config.Limits.SubmissionsInFlight, Recorded: n.shares.Recorded,
 		Fatal: n.stopProcess,
 	})
@@ -530,18 +538,19 @@ func (n *Node) startReplica(identity *identity.Identity, folder datadir.Server, 
 }
 
 func (n *Node) startAPI(identity *identity.Identity, genesis []byte, folder datadir.Server, clock func() time.Time) error {
+	cosigner := n.cosigner.Load()
 	config := n.apiConfig(identity.TLS)
 	config.Clock = clock
 	config.Association, config.Joining = n.association, n.openJoining(genesis, clock)
 	config.Mail = n.openMail(clock)
 	config.Operations = operations{n, clock}
-	config.Finality, config.WantFinal = n.Replica(), n.cosigner.Want
-	config.Signer, config.StatementSigner = n.cosigner, n.cosigner
-	config.AdvisorySigner = n.cosigner
-	config.SummarySigner = n.cosigner
+	config.Finality, config.WantFinal = n.Replica(), cosigner.Want
+	config.Signer, config.StatementSigner = cosigner, cosigner
+	config.AdvisorySigner = cosigner
+	config.SummarySigner = cosigner
 	config.Governor, config.Choose = n.Replica(), n.certificate
 	config.IsFollower = n.isFollower
-	if n.private == nil { // a shop on its own would report to itself
+	if n.options.Private == nil { // a shop on its own would report to itself
 		config.ReportLoss = n.takeReport
 	}
 	backend := diskAware{described{n.Replica(), n}, n.disk}
@@ -559,7 +568,7 @@ func (n *Node) apiConfig(certificate tls.Certificate) api.Config {
 		PartiesChangedAt: n.store.PartiesChangedAt, Reflection: n.config.Reflection, SoftwareVersion: version.Release(),
 		ConnectionsMax: n.config.Limits.ClientConnections, StreamsPerConnection: n.config.Limits.StreamsPerConnection,
 		ConnectionAge: n.config.Limits.ConnectionAge, Shares: n.shares, Advisories: n.advisories,
-		Logger: countRepeats(n.logger), Metrics: n.registry, Tracer: n.tracer, OnFault: n.noteFault, CheckWrite: n.checkWrite,
+		Logger: countRepeats(n.logger), Metrics: n.registry, Tracer: n.tracer, OnFault: n.noteFault, CheckWrite: n.options.CheckWrite,
 		Reads: n.reads, Members: n.memberLog,
 	}
 }
@@ -572,8 +581,7 @@ func (n *Node) serveAPI(config api.Config, backend api.Backend) error {
 	if err != nil {
 		return err
 	}
-	n.api = server
-	n.links.Store(server)
+	n.api.Store(server)
 	n.watchPublic()
 	for _, entrance := range n.entrances {
 		n.running.Go(func() {
@@ -595,7 +603,7 @@ func (n *Node) openEntrances(listeners listeners) error {
 	if dealers != nil {
 		n.entrances = append(n.entrances, openEntrance(dealers))
 	}
-	if n.private != nil {
+	if n.options.Private != nil {
 		return nil
 	}
 	socket, err := listenSocket(datadir.ClientSocket(n.config))
@@ -611,7 +619,7 @@ func (n *Node) openEntrances(listeners listeners) error {
 // its answers go on, and whoever watches it is told.
 func (n *Node) noteFault(err error) {
 	n.logger.Error("internal error; restart the node", "error", err)
-	n.faulty.Store(true)
+	n.condition.faulty.Store(true)
 }
 
 // stopProcess asks for the end of the process. The first error counts.
@@ -621,7 +629,7 @@ func (n *Node) stopProcess(err error) {
 		err = gone
 	}
 	n.rememberStop(err) // also if another error came first
-	if n.failed.Swap(true) {
+	if n.condition.failed.Swap(true) {
 		return
 	}
 	n.rememberDamage(err)
@@ -647,10 +655,10 @@ func (n *Node) Metrics() prometheus.Gatherer { return snakeCase(n.registry) }
 // NotReady gives the reasons why the node cannot serve; none if it can.
 func (n *Node) NotReady() []string {
 	var reasons []string
-	if n.stopping.Load() || n.failed.Load() {
+	if n.condition.stopping.Load() || n.condition.failed.Load() {
 		reasons = append(reasons, "stopping")
 	}
-	if n.faulty.Load() {
+	if n.condition.faulty.Load() {
 		reasons = append(reasons, "a mistake of this program was caught; restart the node and report it")
 	}
 	if n.follower != nil {
@@ -659,11 +667,11 @@ func (n *Node) NotReady() []string {
 		}
 		return reasons
 	}
-	if r := n.replica.Load(); r != nil && n.links.Load() != nil {
+	if r := n.replica.Load(); r != nil && n.api.Load() != nil {
 		if reason := n.notMember(); reason != "" {
 			reasons = append(reasons, reason)
 		}
-		if n.joining.Load() {
+		if n.condition.joining.Load() {
 			reasons = append(reasons, "has not joined the cluster yet; the log says what it waits for")
 		}
 		return append(reasons, r.NotReady()...)

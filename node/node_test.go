@@ -165,7 +165,7 @@ func TestSubmissionsSurviveTheLossOfTheLeader(t *testing.T) {
 	}
 	eventually(t, func() error { return atLeast(count(), 20) })
 	// The leader is cut off from its peers, as by a power cut of its network.
-	must(t, leader.running.port.Close())
+	must(t, leader.running.peers.port.Close())
 	before := count()
 	eventually(t, func() error { return atLeast(count(), before+20) })
 	c.stop(leader)

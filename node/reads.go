@@ -30,7 +30,7 @@ type upToDate struct {
 // Read implements api.Backend. A node serves no reads until it has joined: an auditor would take its empty or restored
 // ledger for one that has shrunk.
 func (b upToDate) Read(ctx context.Context, consistency *custodyv1.Consistency) (*store.Snapshot, error) {
-	if b.node.joining.Load() {
+	if b.node.condition.joining.Load() {
 		return nil, consensus.ErrCatchingUp
 	}
 	return b.diskAware.Read(ctx, consistency)
@@ -39,7 +39,7 @@ func (b upToDate) Read(ctx context.Context, consistency *custodyv1.Consistency) 
 // Status implements api.Backend.
 func (b upToDate) Status() *custodyv1.GetStatusResponse {
 	status := b.diskAware.Status()
-	if b.node.joining.Load() && status.State != custodyv1.NodeState_NODE_STATE_LEADER {
+	if b.node.condition.joining.Load() && status.State != custodyv1.NodeState_NODE_STATE_LEADER {
 		status.State = custodyv1.NodeState_NODE_STATE_CATCHING_UP
 	}
 	return status
@@ -98,15 +98,15 @@ func listenSocket(path string) (net.Listener, error) {
 func (n *Node) serveHTTP(listeners listeners) {
 	public := web.Config{
 		NotReady: n.NotReady, Logger: countRepeats(n.logger), Log: n.store, OpenReads: n.config.OpenReads, LocalReads: n.config.LocalReads,
-		Links: n.answerLink, Ledger: n.id, Recovered: n.wasRecovered, Reads: n.reads, Joining: n.joining.Load,
+		Links: n.answerLink, Ledger: n.id, Recovered: n.wasRecovered, Reads: n.reads, Joining: n.condition.joining.Load,
 	}
 	if n.config.MetricsListen == "" {
 		public.Metrics = n.Metrics()
 	} else {
-		n.metrics = web.Serve(listeners.take("metrics"), web.Config{Metrics: n.Metrics(), NotReady: n.NotReady, Logger: n.logger})
+		n.http.metrics = web.Serve(listeners.take("metrics"), web.Config{Metrics: n.Metrics(), NotReady: n.NotReady, Logger: n.logger})
 	}
 	if n.config.PprofListen != "" {
-		n.profiles = web.ServeProfiles(n.ctx, listeners.take("pprof"), n.logger)
+		n.http.profiles = web.ServeProfiles(n.ctx, listeners.take("pprof"), n.logger)
 	}
-	n.web = web.Serve(listeners.take("http"), public)
+	n.http.web = web.Serve(listeners.take("http"), public)
 }

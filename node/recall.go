@@ -20,8 +20,8 @@ import (
 const waitingReminder = time.Minute
 
 // recall asks the others, before raft starts, what this node has signed. It gives up when stop ends.
-func (n *Node) recall(stop context.Context, options Options) error {
-	patience := options.RecallPatience
+func (n *Node) recall(stop context.Context) error {
+	patience := n.options.RecallPatience
 	if n.store.Position().IsZero() {
 		patience = 0 // it has followed no cluster: there is nothing that it could have forgotten
 	}
@@ -30,18 +30,18 @@ func (n *Node) recall(stop context.Context, options Options) error {
 	defer attending.Wait()
 	defer cancel(nil)
 	defer context.AfterFunc(stop, func() { cancel(errStartEnded) })()
-	attending.Go(func() { cancel(n.attendWait(ctx, options.Clock)) })
+	attending.Go(func() { cancel(n.attendWait(ctx, n.options.Clock)) })
 
 	// A node that an earlier run has stopped still asks its peers once, so that it can tell them of a fork.
 	marked, err := datadir.ReadStop(n.config.DataDir)
 	if err != nil {
 		return err
 	}
-	earlier := marked.Err()
+	cosigner, earlier := n.cosigner.Load(), marked.Err()
 	if earlier != nil {
-		n.cosigner.StopSigning(earlier)
+		cosigner.StopSigning(earlier)
 	}
-	switch err := cmp.Or(n.cosigner.Recall(ctx, patience), earlier); {
+	switch err := cmp.Or(cosigner.Recall(ctx, patience), earlier); {
 	case errors.Is(err, cosign.ErrRolledBack):
 		n.rememberStop(err)
 		return err
@@ -57,7 +57,7 @@ func (n *Node) recall(stop context.Context, options Options) error {
 
 // waitsFor returns the peers that the start is waiting for.
 func (n *Node) waitsFor() []string {
-	if cosigner := n.recalling.Load(); cosigner != nil {
+	if cosigner := n.cosigner.Load(); cosigner != nil {
 		return cosigner.WaitsFor()
 	}
 	return nil
@@ -70,7 +70,7 @@ func waitingReason(missing []string) string {
 
 // stopWaiting ends the start's wait for one peer, and reports whether the start was waiting for that peer.
 func (n *Node) stopWaiting(peer string) bool {
-	cosigner := n.recalling.Load()
+	cosigner := n.cosigner.Load()
 	if cosigner == nil || !cosigner.StopWaiting(peer) {
 		return false
 	}
@@ -101,7 +101,7 @@ func (n *Node) attendWait(ctx context.Context, clock func() time.Time) error {
 		if len(missing) == 0 {
 			continue
 		}
-		n.waitsLong.Store(true)
+		n.condition.waitsLong.Store(true)
 		if !slices.Equal(missing, told) || time.Since(toldAt) >= waitingReminder {
 			told, toldAt = missing, time.Now()
 			gauge.Reset()
@@ -129,6 +129,6 @@ func (n *Node) findPeers(ctx context.Context, admitted []ledger.PolicyNode, now 
 	if !slices.Equal(nodes, admitted) {
 		n.admitPeers(nodes)
 	}
-	n.book.Exchange(ctx, n.calls)
+	n.peers.book.Exchange(ctx, n.peers.calls)
 	return nodes
 }

@@ -332,5 +332,5 @@ func TestReportOfALossRaisesAnAlarmAndStopsNobody(t *testing.T) {
 }
 
 func hasAlarm(m *member, kind string) bool {
-	return slices.ContainsFunc(m.running.cosigner.Alarms(), func(alarm string) bool { return strings.HasPrefix(alarm, kind+":") })
+	return slices.ContainsFunc(m.running.cosigner.Load().Alarms(), func(alarm string) bool { return strings.HasPrefix(alarm, kind+":") })
 }

@@ -10,7 +10,7 @@ import (
 
 // openRecords opens the record of reads and the members' activity. Neither can keep a node from starting.
 func (n *Node) openRecords(clock func() time.Time) {
-	if n.private != nil { // a shop on its own has nobody else's trade
+	if n.options.Private != nil { // a shop on its own has nobody else's trade
 		return
 	}
 	n.reads = readlog.New(datadir.RecordsDir(n.config), clock, n.logger)

@@ -53,7 +53,7 @@ func TestStatementsAreKeptUntilSomethingChanges(t *testing.T) {
 	stone := c.stone(m, dealer)
 	stated := func() (uint64, *custodyv1.FinalStatement) {
 		size, _ := m.running.store.Head()
-		stated, err := m.running.cosigner.Statements(t.Context(), size, stone.Item)
+		stated, err := m.running.cosigner.Load().Statements(t.Context(), size, stone.Item)
 		must(t, err)
 		statement, err := ledger.ParseStatement(stated[0].Payload)
 		must(t, err)
@@ -64,7 +64,7 @@ func TestStatementsAreKeptUntilSomethingChanges(t *testing.T) {
 	if second, _ := stated(); second != first+1 {
 		t.Errorf("stated at size %d, and after one more entry at %d", first, second)
 	}
-	again, err := m.running.cosigner.State(t.Context(), &custodyv1.StateRequest{Size: first, Of: &custodyv1.StateRequest_Item{Item: stone.Item[:]}})
+	again, err := m.running.cosigner.Load().State(t.Context(), &custodyv1.StateRequest{Size: first, Of: &custodyv1.StateRequest_Item{Item: stone.Item[:]}})
 	if err != nil || !bytes.Equal(again.Payload, old.Payload) {
 		t.Errorf("the size before the last final one is not stated as it was: %v", err)
 	}

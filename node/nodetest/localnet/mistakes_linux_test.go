@@ -74,7 +74,7 @@ var incidentMistakes = []struct {
 		{File: "cmd/internal/health/health.go", Old: "return Halted", New: "return FinalityWorks"},
 	}, trueHealth},
 	{"a restored node serves its old head", []mistaketest.Edit{
-		{File: "node/reads.go", Old: "if b.node.joining.Load() {", New: "if false {"},
+		{File: "node/reads.go", Old: "if b.node.condition.joining.Load() {", New: "if false {"},
 	}, fairVerdict},
 	{"a demand for a witness gives no warning", []mistaketest.Edit{
 		{File: "cmd/custody/internal/core/syncing/witnessed.go", Old: "if s.Demand == nil || s.IsSelfKept() {", New: "if true {"},
