@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -18,6 +19,8 @@ import (
 type Write struct {
 	Event    ledger.SignedEvent
 	Openings []ledger.Opening
+	// Despite has the codes of the stops that do not keep a [Dealer] from sending the event; see [Dealer.RecordDespite].
+	Despite []summary.Code
 }
 
 func (w Write) request() *custodyv1.AppendRequest {

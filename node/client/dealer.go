@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	logincert "github.com/custodyledger/custodyledger/node/contract/login"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -117,7 +118,13 @@ var ErrNotFinal = errors.New("recorded, but not final yet; send the same event a
 // [ErrNotFinal] if the event is recorded but not yet final when ctx ends or [Config.Patience] has passed. Other
 // errors are as for [Client.AppendFinal]. It is always safe to call Record again with the same signed event.
 func (d *Dealer) Record(ctx context.Context, event ledger.SignedEvent, openings ...ledger.Opening) (*Proof, error) {
-	_, proof, err := d.AppendFinal(ctx, event, openings...)
+	return d.RecordDespite(ctx, nil, event, openings...)
+}
+
+// RecordDespite is like [Dealer.Record], but sends the event although its goods have stops with these codes. Use it
+// after a person has agreed, for example to return recalled goods to their supplier.
+func (d *Dealer) RecordDespite(ctx context.Context, stops []summary.Code, event ledger.SignedEvent, openings ...ledger.Opening) (*Proof, error) {
+	_, proof, err := d.appendFinal(ctx, Write{Event: event, Openings: openings, Despite: stops})
 	if err == nil && proof == nil {
 		err = ErrNotFinal
 	}

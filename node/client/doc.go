@@ -116,7 +116,7 @@
 //     [Client.Endorse].
 //   - Prove an item's whole history: [Client.Bundle], [Client.OfferBundle],
 //     [Client.BundleAdvisories].
-//   - Look for recalls and thefts: [Dealer.GetItem], [Dealer.ListItems], [Dealer.FinalItem], [AcceptStops],
+//   - Look for recalls and thefts: [Dealer.GetItem], [Dealer.ListItems], [Dealer.FinalItem], [Dealer.RecordDespite],
 //     [Client.Advisories], [Client.ListAdvisories], [Client.ItemNotice], [Client.Trace],
 //     [Client.FindClaim], [Client.FindLinked].
 //   - Manage keys: [Author.Party], [Author.Key], [Author.KeyAdd], [Author.KeyRevoke].

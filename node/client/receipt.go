@@ -245,7 +245,11 @@ func (c *Client) checkState(ctx context.Context, n *node, query ReceiptQuery, re
 // The error is also an [*OutcomeUnknown] if one node reports the event as recorded and another node's ledger lacks
 // it.
 func (c *Client) AppendFinal(ctx context.Context, event ledger.SignedEvent, openings ...ledger.Opening) (ledger.Receipt, *Proof, error) {
-	write := Write{Event: event, Openings: openings}
+	return c.appendFinal(ctx, Write{Event: event, Openings: openings})
+}
+
+func (c *Client) appendFinal(ctx context.Context, write Write) (ledger.Receipt, *Proof, error) {
+	event := write.Event
 	request := write.request()
 	request.Wait = custodyv1.Wait_WAIT_FINAL
 	ctx, cancel := context.WithTimeoutCause(ctx, c.patience, errPatience)

@@ -18,7 +18,8 @@ import (
 )
 
 // Stopped is the error of a [Dealer] that has not sent an offer, an acceptance or a release, because the goods have a
-// stop, such as a recall or a theft. It wraps a [*Refused] with the reason STOPPED. [AcceptStops] overrides it.
+// stop, such as a recall or a theft. It wraps a [*Refused] with the reason STOPPED.
+// [Dealer.RecordDespite] and [Write.Despite] override it.
 type Stopped struct {
 	Item ledger.ItemID
 	// Stops has the code [summary.NotChecked] if the nodes gave no summary of the goods.
@@ -31,7 +32,7 @@ func (e *Stopped) Error() string { return e.Unwrap().Error() }
 
 // Unwrap returns the refusal.
 func (e *Stopped) Unwrap() error {
-	advice := "to go on all the same, use AcceptStops"
+	advice := "to go on all the same, use RecordDespite"
 	if e.Stops.Has(summary.Stolen, summary.Lost) {
 		advice = "goods that are reported stolen or lost must be reported recovered first"
 	}
@@ -39,25 +40,16 @@ func (e *Stopped) Unwrap() error {
 	return &Refused{Reason: "STOPPED", Message: message, Code: codes.FailedPrecondition, Event: e.Event}
 }
 
-type acceptedStopsKey struct{}
-
-// AcceptStops returns a context under which a [Dealer] sends events although their goods have stops with these codes.
-// Use it after a person has agreed, for example to return recalled goods to their supplier.
-func AcceptStops(ctx context.Context, codes ...summary.Code) context.Context {
-	return context.WithValue(ctx, acceptedStopsKey{}, codes)
-}
-
 // refuseStopped returns a *Stopped if a dealer's write would move goods with a stop that the caller has not accepted.
 func (c *Client) refuseStopped(ctx context.Context, writes ...Write) error {
 	if !c.refusesStopped {
 		return nil
 	}
-	positions := map[ledger.ItemID]int{}
+	var positions []int
 	var items []ledger.ItemID
 	for position, write := range writes {
-		item, moves := movedItem(write.Event)
-		if _, isListed := positions[item]; moves && !isListed {
-			positions[item] = position
+		if item, moves := movedItem(write.Event); moves {
+			positions = append(positions, position)
 			items = append(items, item)
 		}
 	}
@@ -65,8 +57,8 @@ func (c *Client) refuseStopped(ctx context.Context, writes ...Write) error {
 	if err != nil {
 		return err
 	}
-	accepted, _ := ctx.Value(acceptedStopsKey{}).([]summary.Code)
-	for _, item := range items {
+	for i, item := range items {
+		accepted := writes[positions[i]].Despite
 		open := stops[item].Filter(func(stop summary.Concern) bool { return !slices.Contains(accepted, stop.Code) })
 		if len(open) == 0 {
 			continue
@@ -75,7 +67,7 @@ func (c *Client) refuseStopped(ctx context.Context, writes ...Write) error {
 		if receipt, _, err := c.Receipt(ctx, writes[0].Event.ID(), Linearizable); err != nil || receipt != nil {
 			return err
 		}
-		return &Stopped{Item: item, Stops: open, Event: positions[item]}
+		return &Stopped{Item: item, Stops: open, Event: positions[i]}
 	}
 	return nil
 }

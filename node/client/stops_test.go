@@ -83,7 +83,7 @@ func TestDealerSendsNoGoodsWithAStop(t *testing.T) {
 		"an offer":         errorOf(w.seller.Record(ctx, offer)),
 		"a promised offer": errorOf(w.seller.AppendReceived(ctx, offer)),
 		"a streamed offer": errorOf(stream.Send(client.Write{Event: offer})),
-		"another override": errorOf(w.seller.Record(client.AcceptStops(ctx, summary.Stolen), offer)),
+		"another override": errorOf(w.seller.RecordDespite(ctx, []summary.Code{summary.Stolen}, offer)),
 		"a release":        errorOf(w.seller.Append(ctx, release)),
 		"an acceptance":    errorOf(w.buyer.Record(ctx, acceptance)),
 	} {
@@ -96,6 +96,10 @@ func TestDealerSendsNoGoodsWithAStop(t *testing.T) {
 	if refused, ok := errors.AsType[*client.Refused](err); !ok || refused.Event != 1 {
 		t.Errorf("a group whose second stone is recalled ended with %v", err)
 	}
+	_, err = w.seller.AppendGroup(ctx, []client.Write{{Event: offer, Despite: []summary.Code{summary.Recalled}}, {Event: release}})
+	if stopped, ok := errors.AsType[*client.Stopped](err); !ok || stopped.Event != 1 {
+		t.Errorf("a group in which only the first event accepts the recall ended with %v", err)
+	}
 	_, err = w.seller.Record(ctx, w.offer(ledger.ItemRef{Item: ledger.ItemID{1}, Prev: ledger.EventID{1}}))
 	if stopped, ok := errors.AsType[*client.Stopped](err); !ok || !stopped.Stops.Has(summary.NotChecked) {
 		t.Errorf("an offer of goods without a summary ended with %v", err)
@@ -104,7 +108,7 @@ func TestDealerSendsNoGoodsWithAStop(t *testing.T) {
 	for name, err := range map[string]error{
 		"an offer of another stone":        errorOf(w.seller.Record(ctx, w.offer(clean))),
 		"a repeat of a recorded offer":     errorOf(w.seller.Record(ctx, earlier)),
-		"an offer that accepts the recall": errorOf(w.seller.Record(client.AcceptStops(ctx, summary.Recalled), offer)),
+		"an offer that accepts the recall": errorOf(w.seller.RecordDespite(ctx, []summary.Code{summary.Recalled}, offer)),
 	} {
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -162,7 +166,7 @@ func TestOffereeHearsOnlyOfNewsDuringItsOffer(t *testing.T) {
 	view := must(w.seller.GetItem(ctx, withdrawn.Item, client.Linearizable)).Item
 	must(w.seller.Record(ctx, must(w.seller.Withdraw(client.RefOf(view), ended.ID()))))
 	index := w.recall(&custodyv1.Recall{Producer: madeUpProducer})
-	must(w.seller.Record(client.AcceptStops(ctx, summary.Recalled), w.offer(later)))
+	must(w.seller.RecordDespite(ctx, []summary.Code{summary.Recalled}, w.offer(later)))
 
 	for since, want := range map[uint64][]ledger.ItemID{1: {offered.Item}, index: {offered.Item}, index + 1: nil} {
 		if got := must(w.buyer.ListChangedSummaries(ctx, w.buyer.Party(), since)); got.All || !slices.Equal(got.Items, want) {
@@ -174,7 +178,7 @@ func TestOffereeHearsOnlyOfNewsDuringItsOffer(t *testing.T) {
 func TestStoppedAdvisesOnlyWhatTheLedgerAllows(t *testing.T) {
 	for code, want := range map[summary.Code]bool{summary.Recalled: true, summary.Stolen: false, summary.Lost: false} {
 		err := &client.Stopped{Stops: summary.Concerns{{Code: code}}}
-		if strings.Contains(err.Error(), "AcceptStops") != want {
+		if strings.Contains(err.Error(), "RecordDespite") != want {
 			t.Errorf("the stop %s has the message %q", code, err)
 		}
 	}
