@@ -42,6 +42,19 @@ var (
 	ErrRange = errors.New("store: out of range")
 )
 
+// FormatError says that a folder has a format that this program does not know. It unwraps to ErrNewerFormat.
+type FormatError struct{ Format uint32 }
+
+// Detail compares the folder's format with those that this program knows.
+func (e *FormatError) Detail() string {
+	return fmt.Sprintf("format %d, this program knows %d to %d", e.Format, formatVersion, FormatNewest)
+}
+
+func (e *FormatError) Error() string { return ErrNewerFormat.Error() + ": " + e.Detail() }
+
+// Unwrap returns ErrNewerFormat.
+func (e *FormatError) Unwrap() error { return ErrNewerFormat }
+
 // NoEntry stands in CorruptError.Entry when no single entry is at fault.
 const NoEntry = -1
 

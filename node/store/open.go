@@ -287,7 +287,7 @@ func (r reading) format() (uint32, error) {
 	}
 	version := binary.BigEndian.Uint32(b)
 	if version < formatVersion || version > FormatNewest {
-		return 0, fmt.Errorf("%w: format %d, this program knows %d to %d", ErrNewerFormat, version, formatVersion, FormatNewest)
+		return 0, &FormatError{Format: version}
 	}
 	return version, nil
 }

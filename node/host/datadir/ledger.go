@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 	"syscall"
 
 	"github.com/custodyledger/custodyledger/consensus"
@@ -17,8 +16,8 @@ import (
 // OpenLedger opens the store of a data folder. For damaged files, the error wraps store.ErrCorrupt.
 func OpenLedger(dataDir string, options store.Options) (*store.Store, error) {
 	s, err := store.Open(filepath.Join(dataDir, LedgerFolder), options)
-	if errors.Is(err, store.ErrNewerFormat) {
-		return nil, NewerFolder(dataDir, strings.TrimPrefix(err.Error(), store.ErrNewerFormat.Error()+": "))
+	if newer, ok := errors.AsType[*store.FormatError](err); ok {
+		return nil, NewerFolder(dataDir, newer.Detail())
 	}
 	var errno syscall.Errno
 	if err == nil || errors.As(err, &errno) || errors.Is(err, store.ErrLocked) ||

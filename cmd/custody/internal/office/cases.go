@@ -53,6 +53,8 @@ type Case struct {
 	Opened time.Time      `json:"opened"`
 	By     Party          `json:"by"`
 	What   string         `json:"what"`
+	// Recalled names the goods, producer or document of a recall, with its ground.
+	Recalled string `json:"-"`
 	// Appeal marks a dispute of a ruling that upheld an earlier one. Upholding it ends that ruling.
 	Appeal bool `json:"appeal,omitzero"`
 	// Item is zero for the recall of a document or producer, and so are the next four.
@@ -134,9 +136,12 @@ func (s *Service) describe(kind CaseKind, found client.Case, name func(ledger.Pa
 		c.What = "reported stolen"
 	case *custodyv1.Recall:
 		c.File = hex.EncodeToString(body.DocumentSha256)
+		subject := format.Recalled(body)
 		if name := s.Shop.Oversight.RecalledFileName(body); name != "" {
-			c.What = fmt.Sprintf("recalled the document %q (%s)", name, vocabulary.Word(body.Ground))
+			subject = fmt.Sprintf("the document %q", name)
 		}
+		c.Recalled = subject + " (" + vocabulary.Word(body.Ground) + ")"
+		c.What = "recalled " + c.Recalled
 	case interface{ GetDocumentSha256() []byte }:
 		c.File = hex.EncodeToString(body.GetDocumentSha256())
 	}

@@ -55,24 +55,25 @@ func (s *Service) AwaitedVotes(ctx context.Context) ([]*Proposal, error) {
 func (p *Proposal) ApprovedBy(name string) bool { return slices.Contains(p.Approvals, name) }
 
 // Meaning says what the proposal changes, under any rules version.
-func (p *Proposal) Meaning() (s Sentences) {
+func (p *Proposal) Meaning() Sentences { return p.meaning().full }
+
+func (p *Proposal) meaning() (m meaning) {
 	if p.Changes != nil {
-		return p.Changes
+		return meaning{full: p.Changes, brief: p.briefChanges}
 	}
 	if k := p.NewKeys; k != nil {
-		s.Add("Node %s gets new keys.", k.Node)
-		s.Add("  log key        %s", k.LogKey)
-		s.Add("  cosigner key   %s", k.CosignerKey)
-		s.Add("  statement key  %s", k.Statement)
+		m.say("Node %s gets new keys.", k.Node)
+		m.full.Add("  log key        %s", k.LogKey)
+		m.full.Add("  cosigner key   %s", k.CosignerKey)
+		m.full.Add("  statement key  %s", k.Statement)
 	}
-	s.Add("The quorum is %d.", p.Quorum)
-	return s
+	m.say("The quorum is %d.", p.Quorum)
+	return m
 }
 
 // Headline says who proposes what, without keys and addresses.
 func (p *Proposal) Headline() string {
-	lines := slices.DeleteFunc(slices.Clone(p.Meaning()), func(line string) bool { return strings.HasPrefix(line, " ") })
-	return cmp.Or(p.Proposer, "An association") + " proposes: " + strings.Join(lines, " ")
+	return cmp.Or(p.Proposer, "An association") + " proposes: " + strings.Join(p.meaning().brief, " ")
 }
 
 // PlanPolicy plans to propose a quorum, or new keys of the proposer's node, under any rules version.
@@ -123,7 +124,7 @@ func (s *VoteState) planActions(proposer string, actions rules.Actions, body pro
 	if rejection != nil {
 		return nil, RefusalOf(rejection)
 	}
-	lines := append(changes(actions, proposer), consequences(next)...)
+	lines := append(changes(actions, proposer).full, consequences(next)...)
 	if s.HasOneVoter() {
 		lines.Add("No other association votes, so your signature adopts this at once.")
 	}

@@ -32,59 +32,71 @@ func (s *Sentences) AddEndpoint(e ledger.Endpoint) {
 	s.Add("  TLS key        %x", e.TLSKey)
 }
 
+// meaning is what a proposal does, in two lengths.
+type meaning struct {
+	full  Sentences
+	brief Sentences // without keys and addresses
+}
+
+// say adds a sentence to both lengths.
+func (m *meaning) say(format string, args ...any) {
+	m.full.Add(format, args...)
+	m.brief.Add(format, args...)
+}
+
 // changes says what a proposal does.
-func changes(a rules.Actions, proposer string) (s Sentences) {
+func changes(a rules.Actions, proposer string) (m meaning) {
 	if n := a.AddAssociation; n != nil {
-		s.Add("%s (%s) becomes a member. It can then admit dealers.", n.Name, telling.Country(n.Country))
-		s.Add("  party id       %s", n.ID())
+		m.say("%s (%s) becomes a member. It can then admit dealers.", n.Name, telling.Country(n.Country))
+		m.full.Add("  party id       %s", n.ID())
 	}
 	if a.RemoveAssociation != "" {
-		s.Add("%s leaves with its node, and its keys are revoked. Its dealers have 90 days to find another sponsor.", a.RemoveAssociation)
-		s.Add("Printed QR codes that lead to its web site stop working, unless its node keeps running or that site passes them on to a member's.")
-		s.Add("A dealer that finds no sponsor keeps only the links of pieces sold to customers.")
+		m.say("%s leaves with its node, and its keys are revoked. Its dealers have 90 days to find another sponsor.", a.RemoveAssociation)
+		m.say("Printed QR codes that lead to its web site stop working, unless its node keeps running or that site passes them on to a member's.")
+		m.say("A dealer that finds no sponsor keeps only the links of pieces sold to customers.")
 	}
 	if a.RemoveNode != "" {
-		s.Add("Node %s is taken out.", a.RemoveNode)
+		m.say("Node %s is taken out.", a.RemoveNode)
 	}
 	if a.RemoveAssociation != "" || a.RemoveNode != "" {
-		s.Add("The backups of its dealers' books move to another node as each dealer syncs. A dealer who loses every computer before that " +
+		m.say("The backups of its dealers' books move to another node as each dealer syncs. A dealer who loses every computer before that " +
 			"needs the old node, so it should run for 90 more days.")
 	}
 	if n := a.AddNode; n != nil {
-		s.Add("Node %s of %s gets the whole ledger, and a vote.", n.ID, n.Association)
-		s.AddEndpoint(n.Endpoint)
-		s.addKeys(*n)
+		m.say("Node %s of %s gets the whole ledger, and a vote.", n.ID, n.Association)
+		m.full.AddEndpoint(n.Endpoint)
+		m.full.addKeys(*n)
 	}
 	if n := a.NodeKeys; n != nil {
-		s.Add("Node %s gets new keys.", n.ID)
-		s.addKeys(*n)
+		m.say("Node %s gets new keys.", n.ID)
+		m.full.addKeys(*n)
 	}
 	if a.Quorum > 0 {
-		s.Add("The quorum is %d.", a.Quorum)
+		m.say("The quorum is %d.", a.Quorum)
 	}
 	if a.Rules.Version > 0 {
 		older := "before " + a.Rules.Name
 		if version.IsDevelopment(a.Rules.Name) {
 			older = "that lack it"
 		}
-		s.Add("Rules version %d may be activated without another vote. Releases %s then stop.", a.Rules.Version, older)
+		m.say("Rules version %d may be activated without another vote. Releases %s then stop.", a.Rules.Version, older)
 		for _, change := range rulesChanges[a.Rules.Version] {
-			s.Add("%s", change)
+			m.say("%s", change)
 		}
 	}
 	if a.Confidential {
-		s.Add("Trade becomes confidential, for good: buyers no longer see a seller's suppliers or other customers.")
-		s.Add("Buyers still see each earlier owner's role and country, also after a return, and the countries where goods were on memo. " +
+		m.say("Trade becomes confidential, for good: buyers no longer see a seller's suppliers or other customers.")
+		m.say("Buyers still see each earlier owner's role and country, also after a return, and the countries where goods were on memo. " +
 			"That identifies a business if few members share them.")
-		s.Add("Dealers lose the history and the full proof of goods that they buy from then on. " +
+		m.say("Dealers lose the history and the full proof of goods that they buy from then on. " +
 			"They get a summary that the associations sign, and cannot screen earlier owners by name.")
-		s.Add("Every dealer and node needs this release (%s) or a later one. Nodes must not have open_reads.", version.Release())
-		s.Add("What dealers can read today stays readable, and printed QR codes keep working. Associations and auditors still see all trade.")
+		m.say("Every dealer and node needs this release (%s) or a later one. Nodes must not have open_reads.", version.Release())
+		m.say("What dealers can read today stays readable, and printed QR codes keep working. Associations and auditors still see all trade.")
 	}
 	if a.RecoveryKey != nil {
-		s.Add("%s gets the recovery key %s, which can replace all its governance keys. Call it first: a thief would propose this too.", proposer, ledger.KeyIDText(a.RecoveryKey.ID()))
+		m.say("%s gets the recovery key %s, which can replace all its governance keys. Call it first: a thief would propose this too.", proposer, ledger.KeyIDText(a.RecoveryKey.ID()))
 	}
-	return s
+	return m
 }
 
 // consequences says what holds under a policy, and what it makes impossible.

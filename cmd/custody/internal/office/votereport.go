@@ -63,6 +63,8 @@ type Proposal struct {
 	Changes      Sentences   `json:"changes,omitempty"`
 	Consequences Sentences   `json:"consequences"`
 	Rules        uint32      `json:"proposed_rules_version,omitempty"`
+
+	briefChanges Sentences // Changes without keys and addresses
 }
 
 // Report describes the policy in force and what is to follow.
@@ -139,9 +141,10 @@ func (s *VoteState) reportCouncil(g *Governance) {
 
 func (s *VoteState) describe(p rules.Proposal) *Proposal {
 	next, rejection := p.Actions.Policy(s.InForce)
+	changed := changes(p.Actions, s.Name(p.Proposer))
 	d := &Proposal{
 		Event: p.Event.String(), Index: p.Index, Quorum: next.Quorum, Proposer: s.Name(p.Proposer), Ends: p.Ends,
-		Changes: changes(p.Actions, s.Name(p.Proposer)), Consequences: consequences(next), Rules: p.Actions.Rules.Version,
+		Changes: changed.full, briefChanges: changed.brief, Consequences: consequences(next), Rules: p.Actions.Rules.Version,
 	}
 	if rejection != nil {
 		d.Consequences = Sentences{"It cannot be adopted now: " + rejection.Message + "."}

@@ -162,33 +162,38 @@ func newInboxLine(n stock.Notice, names map[ledger.PartyID]string) inboxLine {
 	return l
 }
 
-// headings have %s for the section's first number.
-var headings = map[stock.Kind]string{
-	stock.Waiting:   "Sent to you ('custody receive %s' or 'custody decline %s')",
-	stock.Late:      "Late",
-	stock.Contested: "Contested, or with a stop or warning ('custody show %s' says more)",
-	stock.ToCall:    "Customers to call ('custody trace %s' has the sale; 'custody advisories done %s' when you have)",
-	stock.Remarked:  "For your information ('custody advisories done %s' when you have read it)",
-	stock.Out:       "Out with others",
-	stock.Borrowed:  "Others' goods with you ('custody return %s')",
-	stock.InRepair:  "Customers' pieces here for repair ('custody repair %s --hand-back')",
-	stock.Sent:      "Sent by you, not answered yet ('custody withdraw %s')",
+// heading is that of a section of the inbox.
+type heading struct {
+	title  string
+	urgent string // begins the title of the urgent lines, which stand above the rest of their section
+	advice string // has %s for the section's first number
 }
 
-// urgentTitles begin the headings of the urgent lines, which stand above the rest of their sections.
-var urgentTitles = map[stock.Kind]string{
-	stock.Late:      "Late goods",
-	stock.Contested: "Goods",
-	stock.ToCall:    "Customers to call about goods",
+var headings = map[stock.Kind]heading{
+	stock.Waiting:   {title: "Sent to you", advice: "'custody receive %s' or 'custody decline %s'"},
+	stock.Late:      {title: "Late", urgent: "Late goods"},
+	stock.Contested: {title: "Contested, or with a stop or warning", urgent: "Goods", advice: "'custody show %s' says more"},
+	stock.ToCall: {
+		title: "Customers to call", urgent: "Customers to call about goods",
+		advice: "'custody trace %s' has the sale; 'custody advisories done %s' when you have",
+	},
+	stock.Remarked: {title: "For your information", advice: "'custody advisories done %s' when you have read it"},
+	stock.Out:      {title: "Out with others"},
+	stock.Borrowed: {title: "Others' goods with you", advice: "'custody return %s'"},
+	stock.InRepair: {title: "Customers' pieces here for repair", advice: "'custody repair %s --hand-back'"},
+	stock.Sent:     {title: "Sent by you, not answered yet", advice: "'custody withdraw %s'"},
 }
 
 // headingOf returns the heading of a section's lines of one urgency.
 func headingOf(kind stock.Kind, urgency stock.Urgency) string {
-	if urgency == stock.Ordinary {
-		return headings[kind]
+	h := headings[kind]
+	if urgency != stock.Ordinary {
+		h.title = h.urgent + " " + urgency.Why()
 	}
-	_, advice, _ := strings.Cut(headings[kind], " (")
-	return urgentTitles[kind] + " " + urgency.Why() + words.After(" (", advice)
+	if h.advice == "" {
+		return h.title
+	}
+	return h.title + " (" + h.advice + ")"
 }
 
 // repeatsShown is the number of contested lines with one text that the inbox prints.

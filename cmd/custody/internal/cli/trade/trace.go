@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -60,7 +59,7 @@ func (r traceResult) Text(w io.Writer) {
 	var customers, members []string
 	seen := map[oversight.Buyer]bool{}
 	for _, t := range r.Items {
-		if r.ids && !strings.HasPrefix(t.Title, t.Item) {
+		if r.ids && !t.HasID {
 			t.Title = t.Item + " " + t.Title
 		}
 		fmt.Fprintf(w, "%s: %s\n", t.Title, t.Where)

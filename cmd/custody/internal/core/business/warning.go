@@ -17,7 +17,19 @@ type Warning struct {
 	// Routine marks a consequence of the request, as opposed to a sign of a mistake.
 	// A script accepts it by making the request.
 	Routine bool
+	// Subject and Clause are the two parts of the Message, if About has set it.
+	Subject, Clause string `json:"-"`
 }
+
+// About returns the warning with a Message that names some goods, and then says the clause. Warnings with the same
+// clause can later be joined.
+func (w Warning) About(subject, clause string) Warning {
+	w.Subject, w.Clause, w.Message = subject, clause, subject+": "+clause
+	return w
+}
+
+// IsAbout reports whether About has set the Message, with this subject.
+func (w Warning) IsAbout(subject string) bool { return w.Clause != "" && w.Subject == subject }
 
 // CodedWarning is a warning for programs. A stored result has no sentences, since those would keep a deleted name.
 type CodedWarning struct {

@@ -28,6 +28,8 @@ type Plan struct {
 	Warnings []business.Warning
 	// Obstacle is the refusal to expect. Show it instead of the question.
 	Obstacle error
+	// CashReminder is the one of Notes that tells a seller to report cash, if there is one.
+	CashReminder string
 	// SentNames are the producers and refiners in the warnings that go with an offer.
 	SentNames []string
 

@@ -236,7 +236,7 @@ func (p *Screening) Flag(r *proof.Summarized, view *custodyv1.ItemView) (summary
 	var flagged, undetermined []string
 	hasCause := map[int]bool{} // by the number of the part, from 1
 	components := r.Screen(with.WithParties(PartiesOf(view)...), p.asOf).Components
-	flagsOfPart := map[int][]string{}
+	flagsOfPart := map[int][]cause{}
 	for _, c := range components {
 		flags, _ := causesOf(c)
 		flagsOfPart[c.Part] = append(flagsOfPart[c.Part], flags...)
@@ -244,14 +244,12 @@ func (p *Screening) Flag(r *proof.Summarized, view *custodyv1.ItemView) (summary
 	for _, c := range components {
 		flags, doubts := causesOf(c)
 		// What flags the gold of a bar says nothing new by leaving the rest of its alloy undetermined.
-		doubts = slices.DeleteFunc(doubts, func(cause string) bool {
-			return slices.Contains(flagsOfPart[c.Part], strings.TrimSuffix(cause, onceStated))
-		})
-		for _, cause := range flags {
-			flagged = words.AppendOnce(flagged, cause)
+		doubts = slices.DeleteFunc(doubts, func(doubt cause) bool { return slices.Contains(flagsOfPart[c.Part], cause{name: doubt.name}) })
+		for _, flag := range flags {
+			flagged = words.AppendOnce(flagged, flag.text())
 		}
-		for _, cause := range doubts {
-			undetermined = words.AppendOnce(undetermined, cause)
+		for _, doubt := range doubts {
+			undetermined = words.AppendOnce(undetermined, doubt.text())
 		}
 		hasCause[c.Part] = hasCause[c.Part] || len(flags)+len(doubts) > 0
 	}
@@ -269,29 +267,40 @@ func (p *Screening) Flag(r *proof.Summarized, view *custodyv1.ItemView) (summary
 	return summary.List(list...), nil
 }
 
-const onceStated = " by an earlier statement"
+// cause is a rule or list that speaks against a component.
+type cause struct {
+	name         string
+	isOnceStated bool // only an earlier statement of the component's origin meets it
+}
+
+func (c cause) text() string {
+	if c.isOnceStated {
+		return c.name + " by an earlier statement"
+	}
+	return c.name
+}
 
 // causesOf names the rules and lists that flag a component. If none does, it names those that leave the component
 // undetermined because of a listed country or name. A mere gap in the record is no cause.
-func causesOf(c screen.ComponentResult) (flagged, undetermined []string) {
+func causesOf(c screen.ComponentResult) (flagged, undetermined []cause) {
 	for _, reason := range c.Reasons {
-		cause := reason.Rule
+		name := reason.Rule
 		if reason.Match != nil {
-			cause = "the list " + reason.Match.List
+			name = "the list " + reason.Match.List
 		}
-		if cause == "" {
+		if name == "" {
 			continue
 		}
 		if reason.Loose && reason.Match == nil {
-			cause += " while loose"
+			name += " while loose"
 		}
 		switch {
 		case reason.Verdict == screen.Flagged:
-			flagged = append(flagged, cause)
+			flagged = append(flagged, cause{name: name})
 		case reason.OnceStated:
-			undetermined = append(undetermined, cause+onceStated)
+			undetermined = append(undetermined, cause{name: name, isOnceStated: true})
 		case reason.Stated:
-			undetermined = append(undetermined, cause)
+			undetermined = append(undetermined, cause{name: name})
 		}
 	}
 	if flagged != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // PartDetail is a summary.Part for programs. A concern's part counts these from 1.
@@ -76,8 +77,8 @@ func newOriginDetail(o summary.Origin, checked bool) OriginDetail {
 	if o.ReportedAt != 0 {
 		r.ReportedMonth = summary.MonthOf(o.ReportedAt)
 	}
-	if o.Harvested {
-		r.Kind = strings.Replace(r.Kind, "mined", "harvested", 1)
+	if o.Harvested && o.Kind == custodyv1.OriginKind_ORIGIN_KIND_MINED {
+		r.Kind = "harvested"
 	}
 	if checked {
 		r.Basis = o.Word.Basis.String()

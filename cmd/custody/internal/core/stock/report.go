@@ -1,8 +1,6 @@
 package stock
 
 import (
-	"strings"
-
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -38,7 +36,7 @@ func (item *Item) AddEvidence(r *format.ItemReport) {
 
 // LedgerState says in a few words what is special about the item on the ledger, such as "sent (memo)".
 func (item *Item) LedgerState() string {
-	return strings.TrimPrefix(format.NewItemReport(item.row.View, item.row.Goods).StateText(), ", ")
+	return format.NewItemReport(item.row.View, item.row.Goods).StateText()
 }
 
 // correctedView returns the node's view of the item with the weight, origin and bill of materials of Goods.

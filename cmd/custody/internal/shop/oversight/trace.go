@@ -24,7 +24,9 @@ import (
 type Traced struct {
 	Item  string `json:"item"`
 	Title string `json:"title"`
-	Goods string `json:"-"`     // Title without the id
+	Goods string `json:"-"` // Title without the id
+	// HasID reports whether Title begins with the id, as it does for goods that are not in the book.
+	HasID bool   `json:"-"`
 	State string `json:"state"` // in-trade, sold-to-consumer, sold-outside, passed-on, used-up, void or destroyed
 	Where string `json:"where"` // in words
 	// Owner, Holder and SoldBy are ids of members. Piece is the outermost piece that the item is set in.
@@ -97,7 +99,7 @@ func (s *Service) traced(
 		r.Title, r.Goods = l.Title(), l.Title()
 	} else {
 		r.Goods = GoodsText(t.Item)
-		r.Title = r.Item + " (" + r.Goods + ")"
+		r.Title, r.HasID = r.Item+" ("+r.Goods+")", true
 	}
 	r.Where = s.whereTraced(n, t)
 	whole := own[id]

@@ -94,8 +94,9 @@ func (s *Service) keepKarats(ctx context.Context, r *record, values typedgoods.V
 		c.Was = fmt.Sprint(said)
 		changes = append(changes, c.Change)
 		if now < was && len(r.keptWarnings) == 0 {
-			r.keptWarnings = []business.Warning{{Code: KeptInBook, Routine: true, Message: r.Goods.Label + ": its record cannot be changed, " +
-				"so your book keeps the correction. Your papers give the correction as your own statement." + s.core.Reader().Choose(" Earlier links and QR codes still show the record.", "")}}
+			clause := "its record cannot be changed, " +
+				"so your book keeps the correction. Your papers give the correction as your own statement." + s.core.Reader().Choose(" Earlier links and QR codes still show the record.", "")
+			r.keptWarnings = []business.Warning{business.Warning{Code: KeptInBook, Routine: true}.About(r.Goods.Label, clause)}
 		}
 	}
 	r.change = strings.Join(r.inTradeWords(changes), "; ")

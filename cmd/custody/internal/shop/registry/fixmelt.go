@@ -70,8 +70,8 @@ func (s *Service) settleMelt(ctx context.Context, r *record, d *draft, wrongInpu
 		Value: AllInputs, Label: "All of them, or I do not know", Detail: "The fine " + metal + " of every origin changes in proportion.",
 	})
 	r.questions.Melt = question
-	r.Warn(business.Warning{Code: InputNotNamed, Field: "wrong-input", Routine: true, Message: fmt.Sprintf(
-		"%s: the fine %s of every origin changes in proportion. If only one input had another karat, name it: %s.", r.Goods.Label, metal, choices)})
+	clause := fmt.Sprintf("the fine %s of every origin changes in proportion. If only one input had another karat, name it: %s.", metal, choices)
+	r.Warn(business.Warning{Code: InputNotNamed, Field: "wrong-input", Routine: true}.About(r.Goods.Label, clause))
 	return nil
 }
 

@@ -100,28 +100,28 @@ func undoText(fixed []*record) string {
 	return "You can undo this until the goods move, change or get a document."
 }
 
-// joinWarnings makes one warning of those that itemFix.warn gave to several items.
+// joinWarnings makes one warning of those that say the same about several items.
 func joinWarnings(all []business.Warning, fixed []*record) (joined []business.Warning) {
 	labels := map[string][]string{}
 	place := map[string]int{}
 	for _, w := range all {
-		label, clause, _ := strings.Cut(w.Message, ": ")
-		if !slices.ContainsFunc(fixed, func(r *record) bool { return r.Goods.Label == label }) {
+		if !slices.ContainsFunc(fixed, func(r *record) bool { return w.IsAbout(r.Goods.Label) }) {
 			joined = append(joined, w)
 			continue
 		}
+		clause := w.Clause
 		if labels[clause] == nil {
 			place[clause] = len(joined)
 			joined = append(joined, w)
 		}
-		labels[clause] = append(labels[clause], label)
-		joined[place[clause]].Message = words.Some(labels[clause], labelsMax, "and") + ": " + clause
+		labels[clause] = append(labels[clause], w.Subject)
+		joined[place[clause]] = joined[place[clause]].About(words.Some(labels[clause], labelsMax, "and"), clause)
 	}
 	return joined
 }
 
 func (x *itemFix) warn(code fault.Code, clause string) {
-	x.Warn(business.Warning{Code: code, Routine: code != GradesPublished, Message: x.Goods.Label + ": " + clause + "."})
+	x.Warn(business.Warning{Code: code, Routine: code != GradesPublished}.About(x.Goods.Label, clause+"."))
 }
 
 func (x *itemFix) warnIfPublished() {

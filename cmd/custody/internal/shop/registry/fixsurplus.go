@@ -50,13 +50,13 @@ func (s *Service) settleSurplus(ctx context.Context, r *record, d *draft, f Fix)
 	if err != nil {
 		return nil, err
 	}
-	message := r.Goods.Label + ": this adds to goods that others have owned before you (" + added + "). " + mark
+	clause := "this adds to goods that others have owned before you (" + added + "). " + mark
 	if f.Surplus == "" {
 		question := &SurplusQuestion{
 			Question: "This fix adds to " + r.Goods.Label + ", which others have owned before you: " + added + ". How should that be recorded?",
 		}
 		if parts != nil {
-			message += " You can instead fix this item by itself, and register the surplus as your own goods."
+			clause += " You can instead fix this item by itself, and register the surplus as your own goods."
 			question.TakesOrigin = originName(parts.surplus) != ""
 			question.Ways = append(question.Ways, Choice{
 				Value: string(SurplusAsOwn), Label: "Register the surplus as my own goods",
@@ -68,7 +68,7 @@ func (s *Service) settleSurplus(ctx context.Context, r *record, d *draft, f Fix)
 		r.questions.Surplus = question
 	}
 	r.isMarked = true
-	r.Warn(business.Warning{Code: GoodsAdded, Field: "surplus", Routine: true, Message: message})
+	r.Warn(business.Warning{Code: GoodsAdded, Field: "surplus", Routine: true}.About(r.Goods.Label, clause))
 	return d, nil
 }
 

@@ -15,7 +15,6 @@ import (
 
 // A US business reports cash above 10,000 USD, from one transaction or related ones, within 15 days.
 const (
-	Form8300      = "Form 8300"
 	form8300Above = 10_000_00
 	form8300Days  = 15
 )
@@ -33,8 +32,8 @@ func (r cashReport) text(signs format.Locale) string {
 	if r.sales > 1 {
 		condition = "if these sales are related, "
 	}
-	return fmt.Sprintf("%s in cash by %s is more than 10,000 USD: %sfile %s with the IRS by %s.",
-		signs.Price(money.New(r.cents, "USD")), us.Day(r.at), condition, Form8300, us.Day(r.at.AddDate(0, 0, form8300Days)))
+	return fmt.Sprintf("%s in cash by %s is more than 10,000 USD: %sfile Form 8300 with the IRS by %s.",
+		signs.Price(money.New(r.cents, "USD")), us.Day(r.at), condition, us.Day(r.at.AddDate(0, 0, form8300Days)))
 }
 
 // cashReports adds up one customer's dollars in cash over any twelve months. After the day of a report the count
@@ -87,7 +86,7 @@ func form8300Flags(signs format.Locale, linked []book.Trade) []string {
 		return !counted
 	}
 	if slices.ContainsFunc(linked, func(sale book.Trade) bool { return slices.ContainsFunc(inCash(sale), foreign) }) {
-		found = append(found, "Cash in other currencies counts for "+Form8300+" too, but is not added up here.")
+		found = append(found, "Cash in other currencies counts for Form 8300 too, but is not added up here.")
 	}
 	return found
 }

@@ -28,7 +28,8 @@ func ReceiptInvoice(number, day, register string, count int) string {
 	return number + receiptMark + text + ")"
 }
 
-// ReceiptNumber returns an invoice number without what ReceiptInvoice has added.
+// ReceiptNumber returns an invoice number without what ReceiptInvoice has added. The book stores only the whole
+// number, so receiptMark is part of its format and must not change.
 func ReceiptNumber(invoice string) string {
 	number, _, _ := strings.Cut(invoice, receiptMark)
 	return number

@@ -272,8 +272,8 @@ func (s *Service) addSale(p *planning.Plan, to Sale) error {
 	if to.mark.Sale != "" { // see remarksOnWhole
 		return nil
 	}
-	if reminder := s.trades.CashReminder(sale); reminder != "" {
-		p.Note(reminder)
+	if p.CashReminder = s.trades.CashReminder(sale); p.CashReminder != "" {
+		p.Note(p.CashReminder)
 	}
 	return nil
 }

@@ -101,14 +101,18 @@ type itemWarning struct {
 }
 
 func (all *itemWarnings) add(w business.Warning, label string) {
-	clause, isOfItem := strings.CutPrefix(w.Message, label+": ")
+	clause, isOfItem := w.Message, w.IsAbout(label)
+	if isOfItem {
+		clause = w.Clause
+	}
 	key := itemWarning{w.Code, clause}
 	if all.labels[key] == nil {
 		all.at[key] = len(all.joined)
 		all.joined = append(all.joined, w)
 	}
 	if all.labels[key] = append(all.labels[key], label); isOfItem {
-		all.joined[all.at[key]].Message = words.Some(all.labels[key], labelsShown, "and") + ": " + clause
+		first := &all.joined[all.at[key]]
+		*first = first.About(words.Some(all.labels[key], labelsShown, "and"), clause)
 	}
 }
 

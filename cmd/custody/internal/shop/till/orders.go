@@ -75,11 +75,14 @@ type OrderLine struct {
 	Concerns   []stock.ItemConcern `json:"concerns,omitzero"` // of the goods that it sells
 	Code       fault.Code          `json:"code,omitempty"`    // why it is not recorded
 
-	strict   bool
-	told     summary.Concerns // in Check
-	from     orderfile.Line
-	steps    []orderStep
-	payments []retail.PaymentRequest
+	strict bool
+	told   summary.Concerns // in Check
+	mixed  []string         // the warnings of mixed deliveries in Check
+
+	cashReminder string // of the last recorded step that had one
+	from         orderfile.Line
+	steps        []orderStep
+	payments     []retail.PaymentRequest
 
 	mayBeBooked bool   // the book has its number and SKU, and the file does not show whether that is its receipt
 	bookedTo    string // the customer of another receipt, to whom an earlier import booked it
@@ -253,7 +256,6 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 				return err
 			}
 		}
-		var reminder string
 		for _, step := range l.steps {
 			result, err := s.commitOrderStep(ctx, l, step, uncopied)
 			if err != nil && !concernsOneLine(err) {
@@ -265,13 +267,8 @@ func (s *Service) CommitOrders(ctx context.Context, o *Orders) error {
 				break
 			}
 			l.Items = append(l.Items, result.Item.String())
-			for _, text := range result.Notes {
-				if strings.Contains(text, retail.Form8300) {
-					reminder = text
-				}
-			}
 		}
-		l.Check = words.Join("; ", l.Check, reminder)
+		l.Check = words.Join("; ", l.Check, l.cashReminder)
 		if len(l.steps) > 0 {
 			progress.Add(1)
 			l.Outcome, l.steps = map[OrderOutcome]OrderOutcome{OrderToSell: OrderSold, OrderToTakeBack: OrderTakenBack}[l.Outcome], nil
@@ -312,10 +309,17 @@ func (s *Service) commitOrderStep(ctx context.Context, l *OrderLine, step orderS
 	if step.record, err = s.nextRound(step.record); err != nil {
 		return nil, err
 	}
-	done, err := s.core.Outbox.Execute(ctx, l.operation(ctx, s, step))
+	var reminder string
+	op := l.operation(ctx, s, step)
+	op.Decide = func(b *planning.Batch) error {
+		reminder = b.Plans[0].CashReminder
+		return l.decide(b)
+	}
+	done, err := s.core.Outbox.Execute(ctx, op)
 	if err != nil {
 		return nil, err
 	}
+	l.cashReminder = cmp.Or(reminder, l.cashReminder)
 	uncopied[l.SKU] = true
 	item := done.Results[0].Item
 	if step.record.Kind == orderfile.Return {
@@ -390,7 +394,8 @@ func (l *OrderLine) decide(b *planning.Batch) error {
 		return err
 	}
 	for _, w := range b.Warnings {
-		if w.Code == retail.Mixed && !strings.Contains(l.Check, w.Message) {
+		if w.Code == retail.Mixed && !slices.Contains(l.mixed, w.Message) {
+			l.mixed = append(l.mixed, w.Message)
 			l.Check = words.Join("; ", l.Check, w.Message)
 		}
 		if w.Concern != nil && len(l.told.With(*w.Concern)) > len(l.told) {

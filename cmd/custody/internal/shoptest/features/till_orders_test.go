@@ -240,11 +240,11 @@ func TestLayawayPaymentsKeepTheirDays(t *testing.T) {
 		deposit = "2020-03-02,7,Sale,1,12000,,,LAYBY_CLOSED,\n2020-03-02,7,Sale Line,1,12000,,,,A\n2020-03-02,7,Payment,,,4000,Cash,,\n"
 		rest    = "2020-03-11,7,Payment,,,8000,Cash,,\n"
 	)
-	WantText(t, wantOrders(s, t, header+rest+deposit, "A sold", till.RecordEarly).Lines[0].Check, retail.Form8300, "March 26, 2020")
+	WantText(t, wantOrders(s, t, header+rest+deposit, "A sold", till.RecordEarly).Lines[0].Check, "Form 8300", "March 26, 2020")
 	WantEqual(t, "to check again", len(wantOrders(s, t, header+deposit+rest, "A already-recorded").Select(true)), 0)
 
 	other := strings.NewReplacer(",7,", ",8,", ",A\n", ",B\n").Replace
 	wantOrders(s, t, other(header+deposit), "B sold", till.RecordEarly)
 	wantOrders(s, t, other(header+rest), " needs-person")
-	WantText(t, wantOrders(s, t, other(header+deposit+rest), "B payment-added").Lines[0].Check, retail.Form8300)
+	WantText(t, wantOrders(s, t, other(header+deposit+rest), "B payment-added").Lines[0].Check, "Form 8300")
 }

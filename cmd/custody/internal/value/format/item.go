@@ -390,26 +390,26 @@ func (o offerReport) state() string {
 	return text + words.After("; of it ", o.partText)
 }
 
-// StateText says what is special about the item, each thing after a comma.
+// StateText says what is special about the item, such as "sent (memo), set in a piece".
 func (r *ItemReport) StateText() string {
 	state := ""
 	for _, o := range r.Offers {
 		if !o.Expired || o.GoodsLeft {
-			state = ", sent (" + o.Mode + ")"
+			state = "sent (" + o.Mode + ")"
 		}
 	}
 	if len(r.Terms) > 0 {
-		state += ", on " + r.Terms[len(r.Terms)-1].Mode
+		state = words.Join(", ", state, "on "+r.Terms[len(r.Terms)-1].Mode)
 	}
 	if r.Within != "" {
-		state += ", set in a piece"
+		state = words.Join(", ", state, "set in a piece")
 	}
 	switch r.Status {
 	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_VOID):
-		state = ", taken back"
+		state = "taken back"
 	case words.Of(custodyv1.ItemStatus_ITEM_STATUS_LIVE):
 	default:
-		state = ", " + r.Status
+		state = r.Status
 	}
 	return state
 }

@@ -303,7 +303,7 @@ func (t *task) describeSubject(r *site.Review, d *outbox.PostedDraft) {
 	addCase(r, c)
 	switch c.Kind {
 	case words.Of(office.Recalls):
-		d.What = "Lifted the recall of " + strings.TrimPrefix(c.What, "recalled ") + words.After(": ", c.Goods)
+		d.What = "Lifted the recall of " + c.Recalled + words.After(": ", c.Goods)
 	case words.Of(office.Findings):
 		d.What = "Lifted the warning" + words.After(" on ", c.Goods) + ": " + c.What
 	}
