@@ -37,6 +37,8 @@ type errorReport struct {
 	// Happened says all that a person needs, where more is known than the reason.
 	Happened string              `json:"happened,omitempty"`
 	Concerns []stock.ItemConcern `json:"concerns,omitempty"` // with --strict
+
+	aboutField string // Message without the flag that it begins with; empty if it begins with none
 }
 
 // reportOf explains an error by its type and code.
@@ -119,7 +121,7 @@ func (a *App) reportOf(err error) errorReport {
 			f.Hint = cmp.Or(step, f.Hint)
 		}
 		if typed.Field != "" && f.Reason == "" {
-			f.Field = typed.Field
+			f.Field, f.aboutField = typed.Field, f.Message
 			f.Message = "--" + typed.Field + ": " + f.Message
 		}
 	}
@@ -143,13 +145,12 @@ func (a *App) explain(err error) errorReport {
 		err = a.shop.ExplainLoss(a.items[0], err)
 	}
 	f := a.reportOf(err)
-	a.explainBook(&f)
 	mayBeArgument := f.Field == "file" || f.Field == "sale" || f.Field == "quorum"
-	if mayBeArgument && a.running != nil && a.running.Flags().Lookup(f.Field) == nil {
-		if cause, ok := strings.CutPrefix(f.Message, "--"+f.Field); ok {
-			f.Message = "the " + f.Field + cause
-		}
+	isArgument := mayBeArgument && a.running != nil && a.running.Flags().Lookup(f.Field) == nil
+	if isArgument && f.aboutField != "" {
+		f.Message = "the " + f.Field + ": " + f.aboutField
 	}
+	a.explainBook(&f)
 	unknown := f.Reason == ledger.UnknownParty || f.Reason == ledger.UnknownKey || f.Reason == client.ReasonLoginInvalid
 	if unknown && a.shop != nil && syncing.IsKeyLost(a.sync(a.shop)) {
 		f.Happened = a.syncErr.Error()

@@ -38,7 +38,7 @@ func (d *Document) importerStatement() {
 		importer, supplier = supplier, importer
 	}
 	d.party("Importer", importer, d.details.Customer)
-	d.blanks("Importer: EORI number")
+	d.blanksOf("Importer", "EORI number")
 	d.party("Supplier", supplier, "")
 	d.notRussian()
 	for _, p := range d.parts {

@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"html/template"
 	"io"
-	"strings"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/ledger/telling/look"
@@ -45,14 +44,14 @@ func (d *Document) HTML(w io.Writer) error {
 	view.Alarms = d.alarms()
 	view.HowToFile = HowToFile(d.Kind.Destination())
 	for _, f := range d.Fields[:d.signing()] {
-		role, label, ofParty := strings.Cut(f.Label, ": ")
+		short := Field{Label: f.name, Value: f.Value}
 		switch last := len(view.Sides) - 1; {
-		case !ofParty:
+		case f.role == "":
 			view.General = append(view.General, f)
-		case last >= 0 && view.Sides[last].Role == role:
-			view.Sides[last].Fields = append(view.Sides[last].Fields, Field{label, f.Value})
+		case last >= 0 && view.Sides[last].Role == f.role:
+			view.Sides[last].Fields = append(view.Sides[last].Fields, short)
 		default:
-			view.Sides = append(view.Sides, side{role, []Field{{label, f.Value}}})
+			view.Sides = append(view.Sides, side{f.role, []Field{short}})
 		}
 	}
 	return look.Render(w, templates(), "form", view)

@@ -95,6 +95,9 @@ type Document struct {
 type Field struct {
 	Label string `json:"label"`
 	Value string `json:"value"`
+
+	// A field about a party has the two parts of its Label, such as "Issuer" and "address".
+	role, name string
 }
 
 // Choice is a box; it is ticked where the record shows that it holds.
@@ -242,7 +245,20 @@ func (d *Document) blanks(labels ...string) {
 	}
 }
 
-func (d *Document) fill(label, value string) { d.Fields = append(d.Fields, Field{label, value}) }
+func (d *Document) fill(label, value string) {
+	d.Fields = append(d.Fields, Field{Label: label, Value: value})
+}
+
+func (d *Document) blanksOf(role string, names ...string) {
+	for _, name := range names {
+		d.fillOf(role, name, "")
+	}
+}
+
+// fillOf adds a field about the party with a role.
+func (d *Document) fillOf(role, name, value string) {
+	d.Fields = append(d.Fields, Field{Label: role + ": " + name, Value: value, role: role, name: name})
+}
 
 // party gives what is known of one end: a customer by name, or else a party.
 func (d *Document) party(role string, id ledger.PartyID, customer string) {
@@ -252,16 +268,16 @@ func (d *Document) party(role string, id ledger.PartyID, customer string) {
 	} else if id == d.details.Self && id != (ledger.PartyID{}) {
 		business = d.details.Letterhead
 	}
-	d.fill(role+": company", business.Name)
-	d.fill(role+": address", business.Address)
+	d.fillOf(role, "company", business.Name)
+	d.fillOf(role, "address", business.Address)
 	switch {
 	case d.details.InWords:
-		d.fill(role+": country", telling.Country(d.countries[id]))
+		d.fillOf(role, "country", telling.Country(d.countries[id]))
 	case id == ledger.PartyID{}:
-		d.blanks(role + ": party of the ledger")
+		d.blanksOf(role, "party of the ledger")
 	default:
-		d.fill(role+": party of the ledger", id.String())
-		d.fill(role+": country of admission", d.countries[id])
+		d.fillOf(role, "party of the ledger", id.String())
+		d.fillOf(role, "country of admission", d.countries[id])
 	}
 }
 
@@ -269,9 +285,10 @@ func (d *Document) transfer(p Parties) {
 	d.fill("Date", d.details.Date)
 	d.blanks("Document number")
 	d.party("Issuer", p.From, "")
-	d.blanks("Issuer: certificate number", "Issuer: certificate valid from", "Issuer: certificate valid to")
+	d.blanksOf("Issuer", "certificate number", "certificate valid from", "certificate valid to")
 	d.party("Receiver", p.To, d.details.Customer)
-	d.blanks("Receiver: certificate number", "Receiver: certificate valid from", "Receiver: certificate valid to", "Responsible person")
+	d.blanksOf("Receiver", "certificate number", "certificate valid from", "certificate valid to")
+	d.blanks("Responsible person")
 	d.fill("Sales invoice number", d.details.Invoice)
 	total, unweighed := uint64(0), false
 	for _, item := range d.goods {
@@ -381,7 +398,7 @@ func (d *Document) warranty(p Parties) {
 	d.fill("Date", d.details.Date)
 	d.fill("Invoice or memo number", d.details.Invoice)
 	d.party("Seller", p.From, "")
-	d.blanks("Seller: number in the system of warranties")
+	d.blanksOf("Seller", "number in the system of warranties")
 	d.party("Buyer", p.To, d.details.Customer)
 	d.diamondLines()
 	for _, item := range d.goods {

@@ -203,7 +203,7 @@ func TestFormInWordsHasAScalesWeights(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := []string{d.Total, d.Lines[0].Mass, d.Matrix[0].Recycled}
-		if !slices.Equal(got, []string{want, want, want}) || !slices.Contains(d.Fields, Field{"Total weight", want}) {
+		if !slices.Equal(got, []string{want, want, want}) || !slices.Contains(d.Fields, Field{Label: "Total weight", Value: want}) {
 			t.Errorf("weights %q and fields %v, want %s", got, d.Fields, want)
 		}
 	}
