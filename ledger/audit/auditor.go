@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
@@ -277,7 +276,7 @@ func (a *auditRun) claim(ctx context.Context, source Source, r *SourceReport) er
 func (r *SourceReport) fail(doing string, err error) {
 	var finding *Finding
 	if errors.As(err, &finding) && finding.Reason == ledger.RulesUnknown {
-		err = ledger.Reject(ledger.RulesUnknown, "%s", strings.TrimPrefix(finding.Message, string(ledger.RulesUnknown)+": "))
+		err = new(finding.rejection)
 	} else if finding != nil {
 		finding.Source = r.Name
 		r.Finding = finding

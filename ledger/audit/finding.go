@@ -108,6 +108,8 @@ type Finding struct {
 	// Damaged reports that the source lacks files or contradicts its own head. Kind and Reason then only tell how
 	// that showed, and accuse no signer. Set by the Auditor.
 	Damaged bool `json:"damaged,omitempty"`
+
+	rejection ledger.Rejection // what the finding was made of, if the rules refused an entry
 }
 
 // Conviction names the associations that a finding's evidence convicts, which need not include that of the source.
@@ -154,5 +156,5 @@ func (f *Finding) at(index uint64) *Finding {
 
 // refused makes a finding of a rejection.
 func refused(index uint64, kind Kind, rejection *ledger.Rejection) *Finding {
-	return &Finding{Index: index, Kind: kind, Reason: rejection.Reason, Field: rejection.Field, Message: rejection.Error()}
+	return &Finding{Index: index, Kind: kind, Reason: rejection.Reason, Field: rejection.Field, Message: rejection.Error(), rejection: *rejection}
 }
