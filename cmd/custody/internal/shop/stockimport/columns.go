@@ -305,7 +305,7 @@ func (r TrialRow) Parts() []string {
 	r.Supplier, r.Invoice = "", "" // they are private
 	all := strings.Split(r.DetailsWithDay(""), "; ")
 	if r.Goods["carat"] != "" {
-		for code := range strings.SplitSeq(r.Goods["treatments"], " and ") {
+		for _, code := range r.treatments {
 			if code != "" {
 				all = append(all, parse.TreatmentWords(code))
 			}

@@ -277,8 +277,9 @@ type ImportRow struct {
 	Doubtful bool       `json:"doubtful"`
 	Doubts   []RowDoubt `json:"doubts,omitempty"`
 
-	shortBill, species string // with the list's names of gems
-	uncounted          bool   // stones whose weight is a total
+	shortBill, species string   // with the list's names of gems
+	uncounted          bool     // stones whose weight is a total
+	treatments         []string // as codes
 }
 
 // RowDoubt is one reason why a row is doubtful, as a code and as a person reads it.
@@ -314,6 +315,7 @@ func importRows(all iter.Seq[*readout.Row], limit int) (rows []ImportRow) {
 			Place: row.Place, Stock: row.Stock, Price: row.Price, Goods: map[string]string{},
 			Name: row.Name, Supplier: row.Purchase.Supplier, Invoice: row.Purchase.Invoice, shortBill: format.ShortBill(named, telling.WeightUnknown),
 			species: named.Description.GetSpecies(), uncounted: telling.IsUncounted(telling.MatterOf(row.Register)),
+			treatments: row.Register.Treatments.GetCodes(),
 		}
 		shown.Doubtful = !row.Materials.Sure()
 		for _, d := range row.Materials.Doubts {
