@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -39,14 +40,12 @@ func (s *Tracer) ReachOf(registered ...ledger.ItemID) (map[ledger.ItemID]*Reach,
 	for _, split := range splits {
 		wasSplit[split.From] = wasSplit[split.From] || split.Sent == 0
 	}
-	all := map[ledger.ItemID]*Reach{}
+	all, parts := map[ledger.ItemID]*Reach{}, splits.Below(registered...)
 	for root, items := range heirs {
 		r := &Reach{}
-		seen := map[ledger.ItemID]bool{}
+		seen, isPart := map[ledger.ItemID]bool{}, business.SetOf(parts[root])
 		for _, item := range items {
-			_, isPart := splits[item]
-			isOffRoot := func(split book.Split) bool { return split.From == root }
-			inLot := item == root || isPart && slices.ContainsFunc(splits.Of(item), isOffRoot)
+			inLot := item == root || isPart[item]
 			if inLot && !seen[item] {
 				r.Lot = append(r.Lot, item)
 			}

@@ -2,6 +2,7 @@ package lineage
 
 import (
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
@@ -23,16 +24,28 @@ func (s *Tracer) InheritedPurchases(
 	if len(among) == 0 {
 		among = slices.Collect(maps.Keys(splits))
 	}
+	// The parts of a lot share their ancestors, so each answer is kept.
+	behind := map[ledger.ItemID]*book.Trade{}
+	var purchaseBehind func(item ledger.ItemID, before uint64) *book.Trade
+	purchaseBehind = func(item ledger.ItemID, before uint64) *book.Trade {
+		split, isSplit := splits[item]
+		if !isSplit || split.Entry >= before { // only a damaged book has a circle
+			return nil
+		}
+		if found, isKnown := behind[item]; isKnown {
+			return found
+		}
+		if p, ok := own[split.From]; ok && p.Entry < split.Entry {
+			behind[item] = &p
+		} else {
+			behind[item] = purchaseBehind(split.From, split.Entry)
+		}
+		return behind[item]
+	}
 	inherited := map[ledger.ItemID]book.Trade{}
 	for _, item := range among {
-		if _, has := own[item]; has {
-			continue
-		}
-		for _, split := range splits.Of(item) {
-			if p, ok := own[split.From]; ok && p.Entry < split.Entry {
-				inherited[item] = p
-				break
-			}
+		if _, has := own[item]; !has && purchaseBehind(item, math.MaxUint64) != nil {
+			inherited[item] = *behind[item]
 		}
 	}
 	return inherited, nil

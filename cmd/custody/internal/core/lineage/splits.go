@@ -83,16 +83,9 @@ func (s *Tracer) HeirsOf(sources []ledger.ItemID) (map[ledger.ItemID][]ledger.It
 	if err != nil {
 		return nil, err
 	}
-	heirs := map[ledger.ItemID][]ledger.ItemID{}
-	for _, source := range sources {
-		heirs[source] = []ledger.ItemID{source}
-	}
-	for item := range splits {
-		for _, split := range splits.Of(item) {
-			if heirs[split.From] != nil {
-				heirs[split.From] = append(heirs[split.From], item)
-			}
-		}
+	heirs := splits.Below(sources...)
+	for source, parts := range heirs {
+		heirs[source] = slices.Insert(parts, 0, source)
 	}
 	made, err := s.Book.MadeOf(slices.Concat(slices.Collect(maps.Values(heirs))...))
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -121,6 +122,28 @@ func (all Splits) Of(item ledger.ItemID) (chain []Split) {
 		chain = append(chain, s)
 	}
 	return chain
+}
+
+// Below returns, for each of some items, the items that have it in their Of. It visits each split once for each of
+// those items, whereas calling Of for all items takes the square of a lot's sales.
+func (all Splits) Below(items ...ledger.ItemID) map[ledger.ItemID][]ledger.ItemID {
+	parts := map[ledger.ItemID][]ledger.ItemID{}
+	for part, s := range all {
+		parts[s.From] = append(parts[s.From], part)
+	}
+	below := make(map[ledger.ItemID][]ledger.ItemID, len(items))
+	for _, item := range items {
+		found := slices.Clone(parts[item])
+		for i := 0; i < len(found); i++ {
+			for _, part := range parts[found[i]] {
+				if all[part].Entry > all[found[i]].Entry {
+					found = append(found, part)
+				}
+			}
+		}
+		below[item] = found
+	}
+	return below
 }
 
 // LotOf returns the first item of the splits that led to an item, or the item itself.
