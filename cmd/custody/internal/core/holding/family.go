@@ -1,8 +1,6 @@
 package holding
 
 import (
-	"cmp"
-	"fmt"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -34,13 +32,10 @@ type member struct {
 }
 
 func (f *Finder) familyOf(number string) (*family, error) {
-	// The serial misses a change of an offer, and the version may repeat in a book that was replaced.
-	serial, serialErr := f.Book.Serial()
-	version, err := f.Book.Version()
-	if err := cmp.Or(serialErr, err); err != nil {
+	version, err := f.Book.State()
+	if err != nil {
 		return nil, err
 	}
-	version = fmt.Sprint(version, " ", serial)
 	if last := f.last.Load(); last != nil && last.number == number && last.version == version {
 		return last, nil
 	}

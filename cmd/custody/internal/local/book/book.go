@@ -80,6 +80,8 @@ type Book struct {
 	guard atomic.Pointer[func() error] // see Guard
 	hold  readHold
 
+	lastTrades sync.Map // a tradesAsOf for each TradeKind
+
 	untracked bool       // it is temporary, so its changes are not synced
 	attaching sync.Mutex // held while another book is attached
 }
@@ -317,6 +319,12 @@ func (b *Book) one(target any, query string, args ...any) error {
 func (b *Book) Version() (version string, err error) {
 	err = b.one(&version, `SELECT data_version || ' ' || total_changes() FROM pragma_data_version`)
 	return version, err
+}
+
+// State is like Version, and also differs in a file that has replaced the book.
+func (b *Book) State() (state string, err error) {
+	err = b.one(&state, `SELECT data_version || ' ' || total_changes() || ' ' || (`+serialQuery+`) FROM pragma_data_version`)
+	return state, err
 }
 
 // LockImports waits until no other import uses the book, and calls waiting first if one does.

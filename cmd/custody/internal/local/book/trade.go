@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -204,8 +205,37 @@ const (
 	Purchases     TradeKind = `purchase`
 )
 
-// Trades returns the completed trades of a kind, in the order of the ledger.
-func (b *Book) Trades(kind TradeKind) ([]Trade, error) { return b.trades(string(kind)) }
+// Trades returns the completed trades of a kind, in the order of the ledger. One request may ask many times, so the
+// book keeps its last answers until it changes.
+func (b *Book) Trades(kind TradeKind) ([]Trade, error) {
+	state, err := b.State()
+	if err != nil {
+		return nil, err
+	}
+	kept, _ := b.lastTrades.Load(kind)
+	last, _ := kept.(tradesAsOf)
+	if last.state != state {
+		if last.all, err = b.trades(string(kind)); err != nil {
+			return nil, err
+		}
+		b.lastTrades.Store(kind, tradesAsOf{state, last.all})
+	}
+	all := slices.Clone(last.all)
+	for i, t := range all {
+		all[i].Payments, all[i].Credits = slices.Clone(t.Payments), slices.Clone(t.Credits)
+	}
+	return all, nil
+}
+
+type tradesAsOf struct {
+	state string
+	all   []Trade
+}
+
+// PurchasesFrom returns the purchases from a member, in the order of the ledger.
+func (b *Book) PurchasesFrom(member ledger.PartyID) ([]Trade, error) {
+	return b.trades(string(Purchases)+` AND partner = ?`, member.String())
+}
 
 // TradesOf is like Trades for one item.
 func (b *Book) TradesOf(item ledger.ItemID, kind TradeKind) ([]Trade, error) {

@@ -89,6 +89,13 @@ func WithStock(number string) Selection {
 	return Selection{where: `v.item IN (SELECT item FROM items WHERE stock = ? COLLATE NOCASE)`, args: []any{number}}
 }
 
+// WithStocks is WithStock for several numbers.
+func WithStocks(numbers []string) Selection {
+	return Selection{
+		where: `v.item IN (SELECT item FROM json_each(?) CROSS JOIN items ON stock = value COLLATE NOCASE)`, args: []any{JSONText(numbers)},
+	}
+}
+
 // PresentWithStock is WithStock without the goods that are gone. A lot leaves one of those behind with each sale.
 func PresentWithStock(number string) Selection { return WithStock(number).At(Shelf, Busy, Offered) }
 

@@ -34,11 +34,11 @@ func (s *Service) Take(m *mail.Message) (bool, error) {
 	if err != nil {
 		return true, fault.New(mail.Altered, "", "a proposed correction cannot be read: %v", err)
 	}
-	purchases, err := s.book.Trades(book.Purchases)
+	purchases, err := s.book.PurchasesFrom(m.From)
 	if err != nil {
 		return true, err
 	}
-	at := slices.IndexFunc(purchases, func(t book.Trade) bool { return t.Event == letter.Sale && t.Partner == m.From })
+	at := slices.IndexFunc(purchases, func(t book.Trade) bool { return t.Event == letter.Sale })
 	if at < 0 {
 		return true, errNotSold
 	}

@@ -38,11 +38,14 @@ func (s *arrivalChecks) restock(ctx context.Context, p *planning.Plan, r Registr
 		p.Warn(holding.MixedWarning(r.Stock))
 	}
 	first, firstErr := s.book.PrivateOf(product)
-	all, allErr := s.core.Holdings.Products()
-	purchases, err := s.book.Trades(book.Purchases)
 	p.Change().Restocks = product
 	p.Change().Label.Name = cmp.Or(r.Name, first.Name)
-	if r.Purchase.Invoice != "" && slices.ContainsFunc(purchases, func(t book.Trade) bool {
+	if r.Purchase.Invoice == "" {
+		return firstErr
+	}
+	all, allErr := s.core.Holdings.Products()
+	purchases, err := s.book.Trades(book.Purchases)
+	if slices.ContainsFunc(purchases, func(t book.Trade) bool {
 		return t.Invoice == r.Purchase.Invoice && parse.Key(t.Name) == parse.Key(r.Purchase.Supplier) && all.Product(t.Item) == product
 	}) {
 		p.Warn(business.Warning{Code: DeliveredBefore, Field: "invoice", Message: fmt.Sprintf(

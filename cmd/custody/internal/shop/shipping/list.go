@@ -189,7 +189,11 @@ func (s *Service) ResolveLines(ctx context.Context, typed []TypedLine) ([]LineRe
 	if len(typed) > planning.PlansMax {
 		return nil, fault.New(fault.Invalid, "lines", "%d lines: expected at most %d in one shipment", len(typed), planning.PlansMax)
 	}
-	rows, err := s.book.Rows(book.In(book.Shelf, book.Busy).Brief())
+	var numbers []string
+	for _, t := range typed {
+		numbers = append(numbers, t.Item)
+	}
+	rows, err := s.book.Rows(book.WithStocks(numbers).At(book.Shelf, book.Busy).Brief())
 	if err != nil {
 		return nil, err
 	}

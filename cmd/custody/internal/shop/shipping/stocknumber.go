@@ -49,12 +49,10 @@ func (s *Receiving) newNumberer(partner ledger.PartyID) (*numberer, error) {
 		materials[id] = g.Material
 	})
 	theirs, notesErr := book.SupplierStock.All(s.book)
-	purchases, purchasesErr := s.book.Trades(book.Purchases)
+	purchases, purchasesErr := s.book.PurchasesFrom(partner)
 	theirNumber := map[ledger.ItemID]string{}
 	for _, t := range purchases {
-		if t.Partner == partner {
-			theirNumber[t.Item] = theirs[t.Item.String()]
-		}
+		theirNumber[t.Item] = theirs[t.Item.String()]
 	}
 	err := s.book.Items(func(i book.Item) error {
 		if i.Stock == "" {
