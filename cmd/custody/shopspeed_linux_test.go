@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 	"text/tabwriter"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -83,7 +84,7 @@ var speedRows = []speedRow{
 }
 
 // requestsOnAllGoods are the rows of requestTable that compare or search all goods.
-var requestsOnAllGoods = regexp.MustCompile(`^(import|merge suppliers|ask a|record kept|correct misread|.* a standing answer|open a customer)`)
+var requestsOnAllGoods = regexp.MustCompile(`^(import|merge suppliers|ask a|record kept|correct misread|.* a standing answer|open a customer|.* sanctions list|choose screening)`)
 
 func (row requestRow) isOfferedBy(by frontEnd) bool {
 	return map[frontEnd]string{byCommand: row.command, byApp: row.form, byAPI: row.api}[by] != ""
@@ -169,7 +170,9 @@ func (r speedRun) stockUp(s *equalShop) {
 		s.types("list")
 		return e
 	})
-	s.types("orders", "old-orders.csv", "--yes")
+	if sold := strings.Count(s.types("orders", "old-orders.csv", "--yes"), ": sold"); sold != r.pieces/20 {
+		s.t.Fatalf("the orders have sold %d pieces", sold)
+	}
 	s.t.Run("history", func(t *testing.T) {
 		server := s.servedBy(t, byAPI).api
 		server.keys.Store(1 << 30) // a later server counts its keys from 0 again
@@ -327,7 +330,7 @@ func madeUpPieces(count int) []byte {
 func madeUpOrders(last, count int) []byte {
 	file := []byte("Receipt,Date,SKU,Quantity,Price,Payment,Customer\n")
 	for n := last; n > last-count; n-- {
-		file = fmt.Appendf(file, "R%d,2026-02-%02d,X-%[1]d,1,450 USD,card,Customer %[3]d\n", n, 1+n%28, n%500)
+		file = fmt.Appendf(file, "R%d,%s,X-%[1]d,1,450 USD,card,Customer %[3]d\n", n, time.Now().Format(time.DateOnly), n%500)
 	}
 	return file
 }
