@@ -90,7 +90,9 @@ func TestCheckerKeepsTheCommandLineOut(t *testing.T) {
 func TestServicesNameNoFlag(t *testing.T) {
 	flagOrCommand := regexp.MustCompile(`[ '"(]--[a-z]{2}|'custody[ ']`)
 	for path, source := range texts(t) {
-		if !strings.HasPrefix(path, clientRoot) || below(path, clientRoot+"cli") || !strings.HasSuffix(path, ".go") {
+		// Reports tell their readers how to verify them, and the style sheets of both packages have two hyphens.
+		isExempt := within(path, []string{clientRoot + "cli", clientRoot + "paper/report", clientRoot + "paper/certificate"}) != ""
+		if !strings.HasPrefix(path, clientRoot) || isExempt || !strings.HasSuffix(path, ".go") {
 			continue
 		}
 		var tokens scanner.Scanner
