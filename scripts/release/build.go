@@ -50,7 +50,7 @@ func (b *build) compile() error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	linker := fmt.Sprintf("-s -w -buildid= -X %[1]s.release=%[2]s -X %[1]s.commit=%[3]s", modulePath+"/node/version", b.version, b.commit)
+	linker := fmt.Sprintf("-s -w -buildid= -X %[1]s.release=%[2]s -X %[1]s.commit=%[3]s", modulePath+"/node/host/version", b.version, b.commit)
 	if _, err := b.goCommand("build", "-trimpath", "-buildvcs=false", "-ldflags", linker, "-o", dir, "./cmd/custody", "./cmd/custodyd", "./cmd/custody-audit"); err != nil {
 		return err
 	}
