@@ -3,11 +3,11 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
 )
 
@@ -15,11 +15,15 @@ func TestAPIDeclarationHasALimitOfItems(t *testing.T) {
 	t.Parallel()
 	s, _ := serveAlone(t)
 	ask[api.Result](s, "/items", bands("A-1", 1, nil))
-	repeated := slices.Repeat([]string{"A-1"}, declaration.ItemsMax)
+	repeated := slices.Repeat([]string{"A-1"}, 2*declaration.ItemsMax)
 	if d := ask[api.Declaration](s, "/declarations", object{"items": repeated}); d.Items != 1 {
 		t.Errorf("a declaration that repeats one item has %d", d.Items)
 	}
-	if p := s.refuses(fault.Invalid, s.token, "/declarations", object{"items": append(repeated, "A-1")}); p.Field != "items" {
+	var tooMany []string
+	for n := range declaration.ItemsMax + 1 {
+		tooMany = append(tooMany, fmt.Sprint("A-", n))
+	}
+	if p := s.refuses(declaration.TooLarge, s.token, "/declarations", object{"items": tooMany}); p.Field != "items" {
 		t.Errorf("the refusal is about %q", p.Field)
 	}
 }

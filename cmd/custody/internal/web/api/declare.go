@@ -20,7 +20,7 @@ import (
 // DeclareRequest declares goods that are chosen in one way: items, all, a shipment or a sale.
 type DeclareRequest struct {
 	Envelope
-	Items         []string `json:"items,omitempty" maxItems:"50000" doc:"Ids or stock numbers. Sold goods need the scope prices."`
+	Items         []string `json:"items,omitempty" maxItems:"100000" doc:"Ids or stock numbers. Sold goods need the scope prices."`
 	All           bool     `json:"all,omitempty" doc:"All goods that the business owns."`
 	Shipment      string   `json:"shipment,omitempty" maxLength:"200" doc:"Its id or number. Needs the scope prices, like sale and name_suppliers."`
 	Sale          string   `json:"sale,omitempty" maxLength:"200" doc:"The number of the business's invoice."`
@@ -53,8 +53,12 @@ func declare(c *call, in DeclareRequest) (r Declaration, err error) {
 	if ways := []bool{len(in.Items) > 0, in.All, in.Shipment != "", in.Sale != ""}; len(slices.DeleteFunc(ways, func(used bool) bool { return !used })) != 1 {
 		return r, invalid("items", errors.New("choose the goods in one way: items, all, shipment or sale"))
 	}
-	if len(in.Items) > 0 && p.err == nil {
-		request.Items, p.err = c.currentItems(words.Distinct(in.Items))
+	names := words.Distinct(in.Items)
+	if len(names) > declaration.ItemsMax { // version 1 of the schema allows more
+		return r, fault.New(declaration.TooLarge, "items", "%d items are too many for one declaration: at most %d", len(names), declaration.ItemsMax)
+	}
+	if len(names) > 0 && p.err == nil {
+		request.Items, p.err = c.currentItems(names)
 	}
 	namesOthers := in.Shipment != "" || in.Sale != "" || in.NameSuppliers || slices.ContainsFunc(request.Items, c.isGone)
 	if namesOthers {
