@@ -31,6 +31,14 @@ var Files = []string{DocumentFile, WorkbookFile, JSONFile, ArchiveFile}
 // TooLarge is the code of the error for goods that no archive can hold.
 const TooLarge fault.Code = "declaration-too-large"
 
+// CheckItemsCount refuses more items than one declaration can have.
+func CheckItemsCount(count int) error {
+	if count <= ItemsMax {
+		return nil
+	}
+	return fault.New(TooLarge, "", "%d items are too many for one declaration: at most %d", count, ItemsMax)
+}
+
 // Proof is a declaration with all that it was computed from. It is safe for concurrent use.
 type Proof struct {
 	*Declaration

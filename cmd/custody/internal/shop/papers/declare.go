@@ -151,9 +151,8 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	if err != nil {
 		return nil, err
 	}
-	if len(goods.ids) > declaration.ItemsMax {
-		return nil, fault.New(declaration.TooLarge, "",
-			"%d items are too many for one declaration: at most %d", len(goods.ids), declaration.ItemsMax)
+	if err := declaration.CheckItemsCount(len(goods.ids)); err != nil {
+		return nil, err
 	}
 	own.AsShipped = goods.asShipped
 	isOfOneDelivery := func(id ledger.ItemID) bool { _, ok := goods.changedSinceArrival()[id]; return ok }

@@ -54,8 +54,8 @@ func declare(c *call, in DeclareRequest) (r Declaration, err error) {
 		return r, invalid("items", errors.New("choose the goods in one way: items, all, shipment or sale"))
 	}
 	names := words.Distinct(in.Items)
-	if len(names) > declaration.ItemsMax { // version 1 of the schema allows more
-		return r, fault.New(declaration.TooLarge, "items", "%d items are too many for one declaration: at most %d", len(names), declaration.ItemsMax)
+	if err := declaration.CheckItemsCount(len(names)); err != nil { // version 1 of the schema allows more
+		return r, fault.At("items", err)
 	}
 	if len(names) > 0 && p.err == nil {
 		request.Items, p.err = c.currentItems(names)
