@@ -2,8 +2,8 @@ GO ?= go
 
 # Tests run as the programs are built: without cgo. Only the race detector needs it.
 export CGO_ENABLED = 0
-# With the same flags, programs, tests and checks share one build cache.
-export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS) -trimpath)
+# With the same flags, programs, tests and checks share one build cache. Tables for debuggers cost an eighth of the compiler's time.
+export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false)
 
 # Limit for the tests of one package.
 TEST_TIMEOUT ?= 60m
@@ -46,7 +46,7 @@ help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 build: ## build the static programs bin/custodyd, bin/custody and bin/custody-audit
-	$(GO) build -trimpath -o bin/ ./cmd/custodyd ./cmd/custody ./cmd/custody-audit
+	$(GO) build -ldflags=-w -o bin/ ./cmd/custodyd ./cmd/custody ./cmd/custody-audit
 
 # The programs of the previous release, in bin/released.
 released:

@@ -13,13 +13,14 @@ fi
 # SQLite, which is C code translated to Go, and the arithmetic of ciphers and compression are not instrumented:
 # they would take most of the time. SQLite's driver must be, since the linker may use its copy of sync.Map's generic
 # code for every package.
-flags=(-gcflags=all=-d=checkptr=0)
+common='-d=checkptr=0 -dwarf=false'
+flags=(-gcflags="all=$common")
 for packages in modernc.org/... github.com/oasisprotocol/curve25519-voi/... compress/flate crypto/ecdh \
 	crypto/internal/fips140/{edwards25519/...,mlkem}; do
-	flags+=(-gcflags="$packages=-race=false -d=checkptr=0")
+	flags+=(-gcflags="$packages=-race=false $common")
 done
 # Code that is not instrumented must still allocate through the detector. The allocators for small sizes do not, so the
 # detector would take reused memory for a race. Programs that a test builds keep the default, and so the build cache.
 export GOEXPERIMENT=nosizespecializedmalloc
 if [ "$1" = test ]; then flags+=(-exec='env -u GOEXPERIMENT'); fi
-CGO_ENABLED=1 exec "$go" "$1" -race "${flags[@]}" -gcflags=modernc.org/sqlite=-d=checkptr=0 "${@:2}"
+CGO_ENABLED=1 exec "$go" "$1" -race "${flags[@]}" -gcflags="modernc.org/sqlite=$common" "${@:2}"

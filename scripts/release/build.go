@@ -51,7 +51,8 @@ func (b *build) compile() error {
 	}
 	defer os.RemoveAll(dir)
 	linker := fmt.Sprintf("-s -w -buildid= -X %[1]s.release=%[2]s -X %[1]s.commit=%[3]s", modulePath+"/node/host/version", b.version, b.commit)
-	if _, err := b.goCommand("build", "-trimpath", "-buildvcs=false", "-ldflags", linker, "-o", dir, "./cmd/custody", "./cmd/custodyd", "./cmd/custody-audit"); err != nil {
+	if _, err := b.goCommand("build", "-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false", "-ldflags", linker,
+		"-o", dir, "./cmd/custody", "./cmd/custodyd", "./cmd/custody-audit"); err != nil {
 		return err
 	}
 	b.programs, err = readFiles(dir, 0o755, "*")
