@@ -60,9 +60,7 @@ The command refuses while the node's former server still answers. To test a
 backup, run 'custody audit --data FOLDER' instead.
 
 The only node of a ledger is refused, because nothing shows that its backup has all
-entries. It comes back with 'custodyd recover prepare', which declares what was lost.
-Rules version 1 has no recovery. There, the only node goes on from the backup, unless
-the backup lacks entries which the node is known to have signed.`,
+entries. It comes back with 'custodyd recover prepare', which declares what was lost.`,
 		Args: cobra.NoArgs,
 	}
 	command.Flags().StringVar(&request.From, "from", "", "folder of the backup, or of scheduled backups (default the newest in backups.dir)")

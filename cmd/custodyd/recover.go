@@ -33,7 +33,7 @@ nodes that are left.
 
 If all that is left are backups or old copies, prepare with --from for each backup, --keep
 for the other nodes, and --checkpoint for the latest receipt that anybody has. A node that
-was restored from its backup counts as a survivor. A recovery needs rules version 2.
+was restored from its backup counts as a survivor.
 
 A ledger's only node comes back from its backup in this way too. It prepares with --from,
 and with --checkpoint for the newest file of each auditor, witness or dealer who has one.

@@ -52,8 +52,8 @@ func NotProven(path string, err error) error {
 	case errors.Is(err, bundle.ErrNotWitnessed):
 		return &ExitError{
 			Err: fault.New(account.NotWitnessed, "", "%s is not witnessed: %w", path, err), Code: ExitTampered,
-			Hint: "That is no sign of forgery: the witness may have been down, or the file may come from a release before 0.8.0. " +
-				"Ask for a new file from a node that uses these witnesses. Files carry their signatures from rules version 2 on.",
+			Hint: "That is no sign of forgery: the witness may have been down. " +
+				"Ask for a new file from a node that uses these witnesses.",
 		}
 	}
 	return &ExitError{Err: fmt.Errorf("%s does not verify: %w", path, err), Code: ExitTampered, Hint: hint}

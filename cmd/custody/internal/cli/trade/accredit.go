@@ -22,7 +22,7 @@ func Accredit(a *cli.App) *cobra.Command {
 		Use:   `accredit PARTY --name "Example Lab" --kinds grading-report --second ASSOCIATION`,
 		Short: "Association: give a laboratory, mine or refiner a public name as an issuer of documents",
 		Long: `Give a party a public name, and the standing of an issuer of some kinds of documents.
-It needs rules version 3, and adds to an earlier accreditation. The party and a second
+It adds to an earlier accreditation. The party and a second
 association find the draft in 'custody inbox', and sign it with 'custody countersign'.`,
 		RunE: cli.On(a.Party, func(_ *cobra.Command, party ledger.PartyID, _ []string) error {
 			typed.Party = party

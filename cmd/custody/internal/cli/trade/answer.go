@@ -22,13 +22,13 @@ func Answer(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "answer SUPPLIER [ITEM...]",
 		Short: "Type in the origin that a supplier gave by letter, e-mail or telephone",
-		Long: `Record what a supplier says of one material, with its letter or saved e-mail. It needs
-rules version 3. Without items or --invoice, it is about all of that material from this
+		Long: `Record what a supplier says of one material, with its letter or saved e-mail.
+Without items or --invoice, it is about all of that material from this
 supplier whose origin is unknown, also in goods that you have sold. A returned workbook
 goes to 'custody import' instead.
 
 Countries, producer, refiner and earlier owners are public. The supplier's name and the
-file stay in your private book. --grown-in and --owners need rules version 4.
+file stay in your private book.
 
 With --standing, the answer is also proposed for later purchases. It is recorded for
 them only when you say --use-standing.
@@ -36,7 +36,7 @@ them only when you say --use-standing.
 An answer that contradicts your record is kept in your book. Your papers then give both
 origins, and the goods get no link or QR code. --file-finding puts such answers on the
 ledger for good, where every later owner sees them. If the supplier is right, --amend first
-gives your record its values, and then files the answer. That needs rules version 5.`,
+gives your record its values, and then files the answer.`,
 		Example: `  custody answer "Example Castings" --material gold --source recycled --refiner "Example Refinery" --file letter.pdf --standing
   custody answer "Example Gems" --invoice 4411 --material ruby --countries Mozambique --file reply.eml
   custody answer "Example Castings" --use-standing`,

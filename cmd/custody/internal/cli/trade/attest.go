@@ -45,10 +45,9 @@ Issuer and number are recorded in clear, for good. Those of an invoice, warranty
 commercial document would tell every association and later owner who supplied you, so they
 stay in your private book unless you say --publish. The document then counts only as stated;
 'custody disclose' can show them. A supplier's document with --quantity needs --publish.
-Before rules version 3, only your book keeps a supplier's document that you do not publish.
 
-Rules version 3 also takes a document about one --line of a piece, a supplier-declaration,
-and a finding that contradicts the record. One about a set stone is filed on its piece.
+A document may be about one --line of a piece, and may contradict the record.
+A document about a set stone is filed on its piece.
 
 A claim may name its level, as in origin:documented. The default is the highest level
 that this kind of document allows.`,

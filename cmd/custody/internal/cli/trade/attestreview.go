@@ -22,7 +22,7 @@ func reviewCommand(a *cli.App, verb, short string, outcome custodyv1.ReviewOutco
 		Use:   verb + " ITEM|BUNDLE [--number 1000105]",
 		Short: short,
 		Long: short + `.
-It needs rules version 3. Name goods that are with you or, for any others, the file that
+Name goods that are with you or, for any others, the file that
 their owner writes with 'custody bundle'. You are shown the filing before you sign.`,
 		RunE: func(_ *cobra.Command, args []string) (err error) {
 			var target stock.Target

@@ -21,9 +21,9 @@ func Correct(a *cli.App) *cobra.Command {
 		Use:   `correct ITEM --is "colour=F report=GIA:2141438167" --origin 1=BW/RU`,
 		Short: "Correct what you registered; the registration stays readable",
 		Long: `Fix a mistake: --values lists what is recorded, and --set gives the right values.
---dry-run shows what follows. From rules version 5 on, this works after bench work, a memo or
-a sale too, and 'custody undo --fix ITEM' takes it back. Under older rules, your book keeps
-a lower karat that no entry can record; after the vote, --kept puts it on the record.
+--dry-run shows what follows. This works after bench work, a memo or a sale too, and
+'custody undo --fix ITEM' takes it back. --kept puts corrections that only your book has
+on the record.
 
 A terminal asks how to record more of bought goods, and which input gave a melt its wrong
 karat. A script answers with --surplus and --wrong-input, or else gets a warning.
@@ -39,11 +39,11 @@ The other flags sign one kind of entry. What you give replaces what was there. A
 only be corrected to less certain: more possible countries, or unknown. Where
 somebody else holds the item by now, that party countersigns (--draft).
 
-From rules version 3 on, the owner can also correct stones and pearls towards the less
+The owner can also correct stones and pearls towards the less
 valuable, with --nature or --treatments. Every later owner sees that. Name a set stone by its
 own number, and a part without one by its piece and --line.
 
-Earlier versions misread some lists, such as "18 in" as mined in India. --misread, without an
+An imported record may have a mining country that its list does not state. --misread, without an
 item, lists such records and corrects them all. Where the rules allow no amendment, your book
 keeps the correction, your papers give it, and the buyers to tell are named. Goods on offer
 stay listed until you withdraw the offer, or it is accepted.`,

@@ -17,7 +17,7 @@ type misreadFlags struct{ given, right, kept bool }
 func (f *misreadFlags) add(cmd *cobra.Command) {
 	var others []string
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) { others = append(others, flag.Name) })
-	cmd.Flags().BoolVar(&f.given, "misread", false, "take off the mining countries that an earlier version misread in a list: of all items, or of those named")
+	cmd.Flags().BoolVar(&f.given, "misread", false, "take off the mining countries that were misread in a list: of all items, or of those named")
 	cmd.Flags().BoolVar(&f.right, "right", false, "with --misread and items: their recorded origin is true, so keep it")
 	cmd.Flags().BoolVar(&f.kept, "kept", false, "put the corrections that only your book has on the record")
 	cmd.MarkFlagsMutuallyExclusive("misread", "kept")

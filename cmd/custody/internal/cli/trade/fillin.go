@@ -16,7 +16,7 @@ func FillIn(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   `fill-in ITEM --mass 4.1g --line "1 mass=3.9g"`,
 		Short: "Add a weight, count, fineness, nature or part that the record of a piece lacks",
-		Long: `Add what was unknown when a piece was registered or made. It needs rules version 3.
+		Long: `Add what was unknown when a piece was registered or made.
 Only the owner does so, and each value can be given once.
 
 --line takes the number of a line, as 'custody show' prints it, and any of mass=,

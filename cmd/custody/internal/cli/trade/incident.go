@@ -18,7 +18,7 @@ func Incident(a *cli.App) *cobra.Command {
 		Use:   "incident ITEM lost|stolen|recovered|damaged|repaired|destroyed",
 		Short: "Report what happened to an item that you hold or own",
 		Long: "Report what happened to an item that you hold or own. What is lost or stolen moves no\nmore until it is reported recovered (or found); what is destroyed is gone for good.\n\n" +
-			"For a piece that you sold to a customer, you report lost, stolen and recovered (rules version 2).",
+			"For a piece that you sold to a customer, you report lost, stolen and recovered.",
 		Args:      cli.Arguments("ITEM", "WHAT"),
 		ValidArgs: words.All[custodyv1.IncidentKind](),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -18,7 +18,7 @@ func Proposals(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "proposals",
 		Short: "List, adopt or decline sellers' corrections, or withdraw your own",
-		Long: `Only an owner can change a record. From rules version 5 on, 'custody correct --set' on goods
+		Long: `Only an owner can change a record. 'custody correct --set' on goods
 that you sold to a member sends that member a proposal, which goes on to later buyers.
 
 Until you adopt a proposal, your papers say that a supplier contradicts the record. Declining

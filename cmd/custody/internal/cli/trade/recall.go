@@ -22,8 +22,8 @@ func Recall(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "recall [ITEM] --ground origin --second ASSOCIATION",
 		Short: "Association: recall an item, a document or a producer, together with a second association",
-		Long: `Recall an item, even one that was used up, a --document or a --producer. It needs rules
-version 3. A recall only warns; to stop an item, use 'custody hold'.`,
+		Long: `Recall an item, even one that was used up, a --document or a --producer.
+A recall only warns; to stop an item, use 'custody hold'.`,
 		RunE: func(_ *cobra.Command, args []string) (err error) {
 			if len(args) > 0 {
 				if typed.Item, err = a.Item(args[0]); err != nil {

@@ -36,7 +36,7 @@ Goods of any kind are described with --is, in one line of key=value words; a mas
 it is weighed unless basis= says otherwise. A piece whose parts have no ids of their
 own has a --bill line for each of them.
 
-From rules version 3 on, leave out what you do not know of a piece: --is form=piece
+Leave out what you do not know of a piece: --is form=piece
 --bill "gold 18k" has no weights. 'custody fill-in' adds them later.
 
 With --stock running the same command again registers nothing twice. To stock a
@@ -58,8 +58,8 @@ func addRegisterFlags(a *cli.App, cmd *cobra.Command, flags *registerFlags) {
 	f := cmd.Flags()
 	f.String("is", "", "a `line` that describes the goods, in place of the flags for stones")
 	f.StringArrayVar(&flags.bill, "bill", nil, "with --is form=piece: a `line` that describes a part; may be repeated")
-	f.Bool("bill-incomplete", false, "the piece may have parts that --bill does not list; needs rules version 3")
-	f.String("earlier", "", "of a trade-in: the `link` on its certificate, its earlier item id or its report number; needs rules version 3")
+	f.Bool("bill-incomplete", false, "the piece may have parts that --bill does not list")
+	f.String("earlier", "", "of a trade-in: the `link` on its certificate, its earlier item id or its report number")
 	// Scripts rely on the refusal of anything but a plain decimal here.
 	cli.Parsed(cmd, new(uint64), parse.Carats, "carat", "mass in carats, such as 1.01; of all pieces together for a parcel")
 	f.Uint32Var(&flags.pieces, "pieces", 0, "number of pieces of a parcel, 2 or more")

@@ -16,7 +16,7 @@ func Repair(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "repair ITEM [--hand-back]",
 		Short: "Take in a piece that you sold for repair, or hand it back; it stays the customer's",
-		Long: `Take in a piece that you sold, without buying it back. It needs rules version 3.
+		Long: `Take in a piece that you sold, without buying it back.
 The piece is neither stock nor a new sale. While you have it, you can record work with
 'custody transform rework', and pass it to a member with 'custody send --mode service'.
 

@@ -22,8 +22,8 @@ func Rule(a *cli.App) *cobra.Command {
 		Short: "End a dispute, or say whether an outside id is the item's",
 		Long: `End a dispute: whoever opened it can settle it alone; otherwise two associations rule. With
 --outside-id say whether a number that several items claim is this one's: a
-laboratory does so alone, or two associations. From rules version 3 on, the
-laboratory must be accredited for grading or origin reports.`,
+laboratory does so alone, or two associations. The laboratory must be accredited
+for grading or origin reports.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if (typed.Dispute == nil) == (typed.Number == nil) {
 				return cli.Usage(cmd, "expected --dispute or --outside-id")

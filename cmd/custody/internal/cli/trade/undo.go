@@ -31,7 +31,6 @@ func Undo(a *cli.App) *cobra.Command {
 		Short: "List your recent actions, or reverse one",
 		Long: `List recent imports, suppliers' answers, sales, order files, bulk edits, bench tasks
 and fixes. Give the id of one to reverse it with new entries and restore your book.
-A fix that was signed under rules version 4 or older is not listed; fix the value again instead.
 
 You see what will happen first. Each line that cannot be undone is named, with the
 reason; the others are done, and the exit code is 1. If an undo is interrupted, run
