@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -50,7 +51,7 @@ Compare the eight words of its party id then: whoever could swap the file could 
 	cmd.Flags().BoolVar(&flags.yes, "yes", false, "of a request file: do not ask before signing")
 	cmd.Flags().StringVar(&flags.Words, "words", "", "the four `words` as the dealer said them; without them you are asked")
 	cmd.Flags().BoolVar(&flags.ShareName, "share-name", false, "let every association's node keep the legal name; otherwise only you know it")
-	cli.Choice(cmd, &flags.Role, "role", "refuse a request for any other role than this")
+	cli.Choice(cmd, &flags.Role, "role", "refuse a request for any other role than this; a script needs it to admit an auditor's request file")
 	a.RecordsOne(cmd)
 	return cmd
 }
@@ -65,6 +66,11 @@ func admitFile(a *cli.App, path string, flags admitFlags) error {
 		return err
 	}
 	return admit(a, plan, newAdmission(plan.Request), func() error {
+		// The applicant chose the role, and in a script nobody is asked about an auditor.
+		if role := plan.Request.Admit.Role; !a.Interactive() && !enroll.Admits(flags.Role, role) {
+			return fault.New(enroll.RoleNotAdmitted, "",
+				"this request asks for the role %[1]s, which can read all trade; if you agree, add --role %[1]s", words.Of(role))
+		}
 		if flags.yes {
 			return nil
 		}
