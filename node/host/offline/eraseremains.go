@@ -71,7 +71,8 @@ func (e *Erasure) remainInRaft(c config.Config) {
 	e.remain("raft-log", what+" The node never copies it from there into this ledger again.",
 		fmt.Sprintf("Once every node has dropped the admission from its log, which takes at least %d later raft entries, run "+
 			"`custodyd rejoin --keep-ledger` and delete raft.old-N. A ledger's only node need not wait: "+
-			"back up, restore, and delete the old folder (docs/association/erase.md).", consensus.TrailingLogsMin),
+			"back up, move the data folder away, `custodyd recover` from that backup, and delete the old folder.",
+			consensus.TrailingLogsMin),
 		filepath.Join(c.DataDir, datadir.RaftFolder))
 }
 
