@@ -1,6 +1,7 @@
 package lineage
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -88,12 +89,20 @@ func (s *Tracer) InheritedPurchase(item ledger.ItemID) (*book.Trade, error) {
 	if err != nil {
 		return nil, err
 	}
+	var ancestors []ledger.ItemID
 	for _, split := range ancestry {
-		trades, err := s.TradesOf(split.From, book.Purchases)
-		if err != nil {
-			return nil, err
-		}
-		if p, ok := LatestByItem(trades)[split.From]; ok && p.Entry < split.Entry {
+		ancestors = append(ancestors, split.From)
+	}
+	if len(ancestors) == 0 {
+		return nil, nil
+	}
+	trades, err := s.Book.TradesAbout(ancestors, book.Purchases)
+	if err := cmp.Or(err, s.completeTrades(trades)); err != nil {
+		return nil, err
+	}
+	latest := LatestByItem(trades)
+	for _, split := range ancestry {
+		if p, ok := latest[split.From]; ok && p.Entry < split.Entry {
 			return &p, nil
 		}
 	}

@@ -11,7 +11,15 @@ import (
 
 // Trades returns the trades of a kind by date, each with a name and a total price.
 func (s *Tracer) Trades(kind book.TradeKind) ([]book.Trade, error) {
-	all, err := s.Book.Trades(kind)
+	return s.byDate(s.Book.Trades(kind))
+}
+
+// TradesAbout is like Trades for some items.
+func (s *Tracer) TradesAbout(items []ledger.ItemID, kind book.TradeKind) ([]book.Trade, error) {
+	return s.byDate(s.Book.TradesAbout(items, kind))
+}
+
+func (s *Tracer) byDate(all []book.Trade, err error) ([]book.Trade, error) {
 	if err == nil {
 		err = s.completeTrades(all)
 	}

@@ -117,7 +117,7 @@ func (s *Reader) readScreening(version string, me rules.Party) (*Screening, erro
 // findListed sets p.members and p.Suppliers to the partners that are on a sanctions list.
 func (p *Screening) findListed(edition string) error {
 	s := p.service
-	suppliers, err := s.Book.SupplierNames()
+	sellers, err := s.Book.Counterparts(book.Suppliers)
 	if err != nil {
 		return err
 	}
@@ -125,7 +125,10 @@ func (p *Screening) findListed(edition string) error {
 		return err
 	}
 	delete(p.members, s.Book.Party)
-	names := slices.AppendSeq(suppliers, maps.Values(p.members))
+	names := slices.Collect(maps.Values(p.members))
+	for _, seller := range sellers {
+		names = append(names, seller.Name)
+	}
 	slices.Sort(names)
 	listed, err := s.listedNames(edition, slices.Compact(names))
 	if err != nil {
@@ -135,15 +138,13 @@ func (p *Screening) findListed(edition string) error {
 	if len(listed) == 0 {
 		return nil
 	}
-	purchases, err := s.Book.Trades(book.Purchases)
+	purchases, err := s.Book.TradesWith(book.Suppliers, func(seller book.Counterpart) bool { return listed[cmp.Or(p.members[seller.Partner], seller.Name)] })
 	if err != nil {
 		return err
 	}
 	p.Suppliers = map[ledger.ItemID][]string{}
 	for _, t := range purchases {
-		if name := cmp.Or(p.members[t.Partner], t.Name); listed[name] {
-			p.Suppliers[t.Item] = append(p.Suppliers[t.Item], words.OneLine(name))
-		}
+		p.Suppliers[t.Item] = append(p.Suppliers[t.Item], words.OneLine(cmp.Or(p.members[t.Partner], t.Name)))
 	}
 	return nil
 }

@@ -82,10 +82,7 @@ func (s *Service) dependentsOf(items []ledger.ItemID) ([]ledger.ItemID, error) {
 	if err != nil {
 		return nil, err
 	}
-	parts := map[ledger.ItemID][]ledger.ItemID{}
-	for part, split := range descents {
-		parts[split.From] = append(parts[split.From], part)
-	}
+	parts := descents.Parts()
 	all, seen := slices.Clone(items), business.SetOf(items)
 	add := func(more ...ledger.ItemID) {
 		for _, item := range more {

@@ -19,9 +19,7 @@ type Descent struct {
 func (b *Book) Ancestry(item ledger.ItemID) (chain []Descent, _ error) {
 	for {
 		var split, made string
-		err := b.each(`SELECT coalesce(`+noteOf(splitFrom.Kind(), "?1")+`,
-				(SELECT `+creditedSplit+` FROM trades back CROSS JOIN offers o WHERE back.item = ?1 AND `+isCreditedPart+`
-					AND `+noteOf(creditFor.Kind(), "back.event")+` IS NOT NULL), ''),
+		err := b.each(`SELECT `+splitNoteOf("?1")+`,
 			coalesce(`+noteOf(madeFrom.Kind(), "?1")+`, '')`, []any{&split, &made}, func() error { return nil }, item.String())
 		step, isFound := Descent{Item: item}, false
 		if step.Split, isFound = parseSplit(split); !isFound {

@@ -80,7 +80,8 @@ type Book struct {
 	guard atomic.Pointer[func() error] // see Guard
 	hold  readHold
 
-	lastTrades sync.Map // a tradesAsOf for each TradeKind
+	lastTrades sync.Map // a *remembered[[]Trade] for each TradeKind
+	lastSplits remembered[Splits]
 
 	untracked bool       // it is temporary, so its changes are not synced
 	attaching sync.Mutex // held while another book is attached

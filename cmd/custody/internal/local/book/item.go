@@ -56,11 +56,18 @@ func (b *Book) Items(found func(Item) error) error {
 	return err
 }
 
+// ItemsAmong is like Items for some items.
+func (b *Book) ItemsAmong(items []ledger.ItemID, found func(Item) error) error {
+	chosen := oneOf("item", items)
+	_, err := b.items(chosen.where, found, chosen.args...)
+	return err
+}
+
 // ImportedItems is like Items for those that an import registered, if they follow a mark or are among also.
 // It returns the mark of the last one.
 func (b *Book) ImportedItems(after int64, also []ledger.ItemID, found func(Item) error) (mark int64, err error) {
-	mark, err = b.items(`rowid IN (SELECT rowid FROM items WHERE rowid > ?1 UNION SELECT rowid FROM items WHERE item IN (SELECT value FROM json_each(?2)))
-		AND source != ''`, found, after, jsonList(also))
+	mark, err = b.items(`rowid IN (SELECT rowid FROM items WHERE rowid > ?1 AND source != ''
+		UNION SELECT rowid FROM items WHERE item IN (SELECT value FROM json_each(?2)) AND source != '')`, found, after, jsonList(also))
 	return max(mark, after), err
 }
 

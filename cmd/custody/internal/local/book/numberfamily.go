@@ -65,9 +65,7 @@ func (b *Book) relatives(where string, args ...any) (all []Relative, err error) 
 	var id, split, creditedFrom, delivery string
 	targets := []any{&id, &r.Stock, (*string)(&r.Place), &r.Order, &split, &creditedFrom, &delivery, &r.IsRest, &r.SentFrom, &r.WasReleased}
 	err = b.each(`SELECT i.item, i.stock, coalesce(v.place, ''), i.rowid,
-			coalesce(`+noteOf(splitFrom.Kind(), "i.item")+`,
-				(SELECT `+creditedSplit+` FROM trades back CROSS JOIN offers o WHERE back.item = i.item AND `+isCreditedPart+`
-					AND `+noteOf(creditFor.Kind(), "back.event")+` IS NOT NULL), ''),
+			`+splitNoteOf("i.item")+`,
 			coalesce(iif(`+hasNotes(creditFor.Kind())+`, (SELECT sale.item FROM trades back
 				CROSS JOIN trades sale ON sale.event = nullif(`+noteOf(creditFor.Kind(), "back.event")+`, '') ->> 'offer'
 				WHERE back.item = i.item AND back.purchase AND back.entry > 0 ORDER BY back.entry), NULL), ''),

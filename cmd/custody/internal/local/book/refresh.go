@@ -70,7 +70,7 @@ type staleItem struct {
 
 func (r *refresh) listAll(ctx context.Context) error {
 	lists, ctx := errgroup.WithContext(ctx)
-	for _, query := range []client.ItemQuery{{Registrant: &r.Party}, {Owner: &r.Party}, {Holder: &r.Party}} {
+	for _, query := range []client.ItemQuery{{Registrant: &r.Party}, {Owner: &r.Party}, {Holder: &r.Party, OmitOwned: true}} {
 		lists.Go(func() error {
 			for view, err := range r.client.ListItems(ctx, query, client.Linearizable) {
 				if err == nil {

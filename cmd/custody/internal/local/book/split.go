@@ -47,8 +47,23 @@ const (
 	isCreditedPart = `o.event = back.event AND back.purchase AND back.entry > 0 AND o.received NOT IN ('', o.item)`
 )
 
+// splitNoteOf returns the subquery for the split that made the item in a column, in the form of its note, or for an empty text.
+func splitNoteOf(column string) string {
+	return `coalesce(` + noteOf(splitFrom.Kind(), column) + `,
+		(SELECT ` + creditedSplit + ` FROM trades back CROSS JOIN offers o WHERE back.item = ` + column + ` AND ` + isCreditedPart + `
+			AND ` + noteOf(creditFor.Kind(), "back.event") + ` IS NOT NULL), '')`
+}
+
 // Splits returns all that the book has copied.
 func (b *Book) Splits() (Splits, error) {
+	all, err := b.lastSplits.get(b, b.readSplits)
+	if err != nil {
+		return nil, err
+	}
+	return maps.Clone(all), nil
+}
+
+func (b *Book) readSplits() (Splits, error) {
 	all, err := b.splits(splitFrom.Kind())
 	if err != nil {
 		return nil, err
@@ -124,13 +139,19 @@ func (all Splits) Of(item ledger.ItemID) (chain []Split) {
 	return chain
 }
 
-// Below returns, for each of some items, the items that have it in their Of. It visits each split once for each of
-// those items, whereas calling Of for all items takes the square of a lot's sales.
-func (all Splits) Below(items ...ledger.ItemID) map[ledger.ItemID][]ledger.ItemID {
+// Parts returns what was split directly off each item, in no order.
+func (all Splits) Parts() map[ledger.ItemID][]ledger.ItemID {
 	parts := map[ledger.ItemID][]ledger.ItemID{}
 	for part, s := range all {
 		parts[s.From] = append(parts[s.From], part)
 	}
+	return parts
+}
+
+// Below returns, for each of some items, the items that have it in their Of. It visits each split once for each of
+// those items, whereas calling Of for all items takes the square of a lot's sales.
+func (all Splits) Below(items ...ledger.ItemID) map[ledger.ItemID][]ledger.ItemID {
+	parts := all.Parts()
 	below := make(map[ledger.ItemID][]ledger.ItemID, len(items))
 	for _, item := range items {
 		found := slices.Clone(parts[item])
@@ -156,10 +177,7 @@ func (all Splits) LotOf(item ledger.ItemID) ledger.ItemID {
 
 // From returns an item and all that was split off it, in no order.
 func (all Splits) From(item ledger.ItemID) []ledger.ItemID {
-	parts := map[ledger.ItemID][]ledger.ItemID{}
-	for part, s := range all {
-		parts[s.From] = append(parts[s.From], part)
-	}
+	parts := all.Parts()
 	found := []ledger.ItemID{item}
 	for i := 0; i < len(found); i++ {
 		found = append(found, parts[found[i]]...)

@@ -215,11 +215,16 @@ func (b *Book) sourceLinks(from, to string, keys []ledger.ItemID) (map[ledger.It
 	}, chosen.args...)
 }
 
+// lookupsSchema has indexes that, like the cache, belong to no schema version.
+const lookupsSchema = `CREATE INDEX cache_counterparts ON trades (purchase, ` + storedKey + `);
+	CREATE INDEX cache_stones ON views (item, place) WHERE micrograms > 0;
+	CREATE INDEX cache_references ON views (reference) WHERE reference NOTNULL`
+
 // prepareCache makes the tables of the cache and of the read model if the book lacks them.
 func (t *Tx) prepareCache() error {
 	for _, c := range [][2]string{
 		{"cache_summaries", summarySchema}, {"cache_arrivals", arrivalSchema}, {"cache_lines", modelSchema},
-		{"cache_items_with_ids", typedIDsSchema},
+		{"cache_items_with_ids", typedIDsSchema}, {"cache_counterparts", lookupsSchema},
 	} {
 		var exists bool
 		err := t.tx.QueryRow(`SELECT count(*) FROM sqlite_schema WHERE name = ?`, c[0]).Scan(&exists)

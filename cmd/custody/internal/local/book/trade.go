@@ -58,6 +58,15 @@ func (t Trade) Waits() bool { return t.MemoOffer != ledger.EventID{} }
 // WithMember reports whether the other side is on the ledger.
 func (t Trade) WithMember() bool { return t.Partner != ledger.PartyID{} }
 
+// ItemsOf returns the item of each trade.
+func ItemsOf(trades []Trade) []ledger.ItemID {
+	items := make([]ledger.ItemID, len(trades))
+	for i, t := range trades {
+		items[i] = t.Item
+	}
+	return items
+}
+
 // Payment is all or a part of a price.
 type Payment struct {
 	ID     string      `json:"-"` // set it to have two books agree on a payment; by default it is random
@@ -205,36 +214,18 @@ const (
 	Purchases     TradeKind = `purchase`
 )
 
-// Trades returns the completed trades of a kind, in the order of the ledger. One request may ask many times, so the
-// book keeps its last answers until it changes.
+// Trades returns the completed trades of a kind, in the order of the ledger.
 func (b *Book) Trades(kind TradeKind) ([]Trade, error) {
-	state, err := b.State()
+	last, _ := b.lastTrades.LoadOrStore(kind, &remembered[[]Trade]{})
+	all, err := last.(*remembered[[]Trade]).get(b, func() ([]Trade, error) { return b.trades(string(kind)) })
 	if err != nil {
 		return nil, err
 	}
-	kept, _ := b.lastTrades.Load(kind)
-	last, _ := kept.(tradesAsOf)
-	if last.state != state {
-		if last.all, err = b.trades(string(kind)); err != nil {
-			return nil, err
-		}
-		b.lastTrades.Store(kind, tradesAsOf{state, last.all})
-	}
-	all := slices.Clone(last.all)
+	all = slices.Clone(all)
 	for i, t := range all {
 		all[i].Payments, all[i].Credits = slices.Clone(t.Payments), slices.Clone(t.Credits)
 	}
 	return all, nil
-}
-
-type tradesAsOf struct {
-	state string
-	all   []Trade
-}
-
-// PurchasesFrom returns the purchases from a member, in the order of the ledger.
-func (b *Book) PurchasesFrom(member ledger.PartyID) ([]Trade, error) {
-	return b.trades(string(Purchases)+` AND partner = ?`, member.String())
 }
 
 // TradesOf is like Trades for one item.
@@ -311,20 +302,19 @@ func (b *Book) HasOfferedSale(to ledger.PartyID) (offered bool, err error) {
 	return offered, err
 }
 
+// PartnerOf returns the member on the other side of a trade, or zero.
+func (b *Book) PartnerOf(trade ledger.EventID) (ledger.PartyID, error) {
+	all, err := b.trades(`event = ?`, trade.String())
+	if len(all) == 0 {
+		return ledger.PartyID{}, err
+	}
+	return all[0].Partner, err
+}
+
 // TradesAbout is like Trades for some items.
 func (b *Book) TradesAbout(items []ledger.ItemID, kind TradeKind) ([]Trade, error) {
 	chosen := oneOf("item", items)
 	return b.trades(string(kind)+` AND `+chosen.where, chosen.args...)
-}
-
-// SupplierNames returns the distinct names that purchases have, and perhaps some that they had.
-func (b *Book) SupplierNames() ([]string, error) {
-	names, err := b.column(`SELECT name FROM trades WHERE purchase
-		UNION SELECT value FROM notes CROSS JOIN trades ON event = subject WHERE kind = ? AND purchase`, string(tradeName))
-	for i, name := range names {
-		names[i] = words.CutName(name)
-	}
-	return names, err
 }
 
 // piecesInvoiced is the detail of an item whose invoice was corrected to another number of pieces.

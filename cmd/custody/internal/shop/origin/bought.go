@@ -115,8 +115,13 @@ func (s *Purchases) SetBought(items []ledger.ItemID, b Bought) error {
 // Affected returns the goods that SetBought changes: the items, and all that share their purchase. A file alone reaches
 // only the items and their parts. A lot that was used up counts by its parts.
 func (s *Purchases) Affected(items []ledger.ItemID, b Bought) (affected []ledger.ItemID, err error) {
-	purchases, purchasesErr := s.supplierPurchases()
 	descents, err := s.book.Descents()
+	var lots []ledger.ItemID
+	for _, item := range items {
+		lots = append(lots, descents.LotOf(item))
+	}
+	related := slices.Concat(slices.Collect(maps.Values(descents.Below(lots...)))...)
+	purchases, purchasesErr := s.supplierPurchases(slices.Concat(lots, related)...)
 	if err := cmp.Or(purchasesErr, err); err != nil {
 		return nil, err
 	}
@@ -128,16 +133,16 @@ func (s *Purchases) Affected(items []ledger.ItemID, b Bought) (affected []ledger
 		}
 	}
 	divided := map[ledger.ItemID]bool{}
-	for part, descent := range descents {
+	for _, part := range related {
 		if slices.ContainsFunc(descents.Of(part), func(d book.Split) bool {
 			return changed[d.From] && purchases[d.From].Event == purchases[part].Event
 		}) {
-			changed[part], divided[descent.From] = true, true
+			changed[part], divided[descents[part].From] = true, true
 		}
 	}
-	lots, err := s.book.RowsByID(slices.Collect(maps.Keys(divided)))
+	rows, err := s.book.RowsByID(slices.Collect(maps.Keys(divided)))
 	for item := range changed {
-		if !divided[item] || lots[item] != nil && lots[item].View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE {
+		if !divided[item] || rows[item] != nil && rows[item].View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE {
 			affected = append(affected, item)
 		}
 	}
@@ -172,7 +177,7 @@ func (s *Purchases) Overwritten(items []ledger.ItemID, b Bought) (warnings []bus
 // BoughtFrom returns the items that were bought from a supplier, on an invoice, or both. It never returns none,
 // and leaves out what was split off them, which shares their purchase.
 func (s *Purchases) BoughtFrom(supplier, invoice string) (items []ledger.ItemID, err error) {
-	purchases, err := s.supplierPurchases()
+	purchases, _, err := s.purchasesFrom(beginsLike(supplier))
 	if err != nil {
 		return nil, err
 	}
@@ -197,22 +202,32 @@ func (s *Purchases) BoughtFrom(supplier, invoice string) (items []ledger.ItemID,
 	return items, nil
 }
 
-// supplierPurchases returns each item's latest purchase, or that of the goods it was split off.
-// Taking back what a customer bought is none. With items, it has at least theirs.
+// supplierPurchases returns the latest purchase of at least some items, or that of the goods they were split off.
+// Taking back what a customer bought is none.
 func (s *Purchases) supplierPurchases(items ...ledger.ItemID) (map[ledger.ItemID]book.Trade, error) {
 	latest, _, err := s.latestAndFirstPurchases(items...)
 	return latest, err
 }
 
+// purchasesFrom returns the latestAndFirstPurchases of the items that were ever bought from a supplier whose name fits.
+func (s *Purchases) purchasesFrom(fits func(name string) bool) (latest, first map[ledger.ItemID]book.Trade, _ error) {
+	n := s.core.Namer()
+	trades, err := s.book.TradesWith(book.Suppliers, func(seller book.Counterpart) bool {
+		return fits(withSupplier(n, book.Trade{Partner: seller.Partner, Name: seller.Name}).Name)
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	return s.latestAndFirstPurchases(book.ItemsOf(trades)...)
+}
+
 // latestAndFirstPurchases is like supplierPurchases. It also returns the first purchase of each item that the business
 // has since bought again from a member.
 func (s *Purchases) latestAndFirstPurchases(items ...ledger.ItemID) (latest, first map[ledger.ItemID]book.Trade, err error) {
-	var all []book.Trade
 	if len(items) == 0 {
-		all, err = s.book.Trades(book.AllTrades)
-	} else {
-		all, err = s.core.Lineage.TradesBehind(items)
+		return nil, nil, nil
 	}
+	all, err := s.core.Lineage.TradesBehind(items)
 	if err != nil {
 		return nil, nil, err
 	}

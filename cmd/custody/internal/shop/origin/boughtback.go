@@ -37,7 +37,7 @@ func (l *materialLister) preferFirstPurchase(m *Material, part summary.Part) {
 
 // checkFullCircle returns an error if a supplier has sold the business goods with gaps that another supplier is asked about.
 func (s *Suppliers) checkFullCircle(supplier string) error {
-	latest, first, err := s.purchases.latestAndFirstPurchases()
+	latest, first, err := s.purchases.purchasesFrom(beginsLike(supplier))
 	if err != nil || len(first) == 0 {
 		return err
 	}

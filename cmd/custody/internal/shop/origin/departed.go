@@ -85,6 +85,5 @@ func (s *Suppliers) memberAsked(r storedRequest) (ledger.PartyID, error) {
 	if r.Member != (ledger.PartyID{}) || len(r.Rows) == 0 {
 		return r.Member, nil
 	}
-	purchases, err := s.purchasesByEvent() // release 0.5.0 did not store the member
-	return purchases[ledger.EventID(r.Rows[0].Sale)].Partner, err
+	return s.book.PartnerOf(ledger.EventID(r.Rows[0].Sale)) // release 0.5.0 did not store the member
 }

@@ -186,7 +186,7 @@ func (s *Suppliers) choose(text string, c choice) (choice, error) {
 	if text == "" {
 		return c, nil
 	}
-	latest, first, err := s.purchases.latestAndFirstPurchases()
+	latest, first, err := s.purchases.purchasesFrom(beginsLike(text))
 	if err != nil {
 		return c, err
 	}

@@ -2,7 +2,6 @@ package origin
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -39,15 +38,15 @@ type Namesake struct {
 
 // Namesakes returns those among the suppliers that are no members. SetBought merges them.
 func (s *Purchases) Namesakes() (all []Namesake, _ error) {
-	names, err := s.book.SupplierNames()
+	sellers, err := s.book.Counterparts(book.Suppliers)
+	if err != nil {
+		return nil, err
+	}
 	groups := map[string][]string{}
-	for _, name := range names {
-		groups[businessKey(name)] = words.AppendOnce(groups[businessKey(name)], parse.Key(name))
+	for _, seller := range sellers {
+		groups[businessKey(seller.Name)] = words.AppendOnce(groups[businessKey(seller.Name)], parse.Key(seller.Name))
 	}
-	if err != nil || !slices.ContainsFunc(slices.Collect(maps.Values(groups)), func(g []string) bool { return len(g) > 1 }) {
-		return nil, err // the usual case needs no look at the purchases
-	}
-	purchases, err := s.supplierPurchases()
+	purchases, _, err := s.purchasesFrom(func(name string) bool { return len(groups[businessKey(name)]) > 1 })
 	counts, shown := map[string]int{}, map[string]string{}
 	for item, p := range purchases {
 		if key := parse.Key(p.Name); p.Item == item && !p.WithMember() {
@@ -104,18 +103,10 @@ type Purchased struct {
 
 // PurchasedFrom returns the goods from a business that is no member, under any of its spellings, in the order of the ledger.
 func (s *Purchases) PurchasedFrom(supplier string) (all []Purchased, _ error) {
-	trades, err := s.book.Trades(book.Purchases)
-	same := map[string]bool{}
-	var items []ledger.ItemID
-	trades = slices.DeleteFunc(trades, func(p book.Trade) bool {
-		if _, known := same[p.Name]; !known {
-			same[p.Name] = MayBeSame(p.Name, supplier)
-		}
-		return p.WithMember() || !same[p.Name]
+	trades, err := s.book.TradesWith(book.Suppliers, func(seller book.Counterpart) bool {
+		return seller.Partner == ledger.PartyID{} && MayBeSame(seller.Name, supplier)
 	})
-	for _, p := range trades {
-		items = append(items, p.Item)
-	}
+	items := book.ItemsOf(trades)
 	rows, rowsErr := s.book.RowsByID(items)
 	numbers, numbersErr := s.book.SupplierNumbers(items)
 	for _, p := range trades {

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/lineage"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -95,7 +97,7 @@ func (s *Suppliers) PassOn(ctx context.Context, customer string, questions []Que
 		}
 		for _, p := range purchases {
 			if sources[p.Event] == nil {
-				sources[p.Event] = &source{Item: p.Item, Purchase: p.Event}
+				sources[p.Event], t.byEvent[p.Event] = &source{Item: p.Item, Purchase: p.Event}, withSupplier(t.names, p)
 			}
 			from := sources[p.Event]
 			from.Asked, behind[i] = words.AppendOnce(from.Asked, q.Material), append(behind[i], from)
@@ -137,12 +139,13 @@ type tracer struct {
 	*Suppliers
 	descents     book.Splits
 	madeOf       map[ledger.ItemID][]ledger.ItemID
-	purchases    map[ledger.ItemID][]book.Trade // oldest first
-	byEvent      map[ledger.EventID]book.Trade
-	filings      map[ledger.ItemID]int // changes with each answer that is filed or withdrawn
+	purchases    *lineage.PurchaseCache
+	byEvent      map[ledger.EventID]book.Trade // the purchases behind the questions, with their suppliers' names
+	filings      map[ledger.ItemID]int         // changes with each answer that is filed or withdrawn
 	said, states map[string]string
 	asked        map[askedKey]bool
 	numbers      book.LineNumbers
+	names        business.Namer
 }
 
 // askedKey is a material of an item, or of anything that was split off it.
@@ -152,7 +155,7 @@ type askedKey struct {
 }
 
 func (s *Suppliers) newTracer(questions []Question) (*tracer, error) {
-	t := &tracer{Suppliers: s, purchases: map[ledger.ItemID][]book.Trade{}, filings: map[ledger.ItemID]int{}}
+	t := &tracer{Suppliers: s, byEvent: map[ledger.EventID]book.Trade{}, filings: map[ledger.ItemID]int{}, names: s.core.Namer()}
 	var sold []ledger.ItemID
 	for _, q := range questions {
 		sold = append(sold, q.Sale.Item)
@@ -161,15 +164,13 @@ func (s *Suppliers) newTracer(questions []Question) (*tracer, error) {
 	var filings []book.FiledAnswer
 	t.descents, errs[0] = s.book.Descents()
 	t.madeOf, errs[1] = s.book.SourcesOf(slices.Compact(sold))
-	t.byEvent, errs[2] = s.purchasesByEvent()
+	t.purchases = s.core.Lineage.NewPurchaseCache(t.descents)
+	errs[2] = t.purchases.Load(slices.Concat(append(slices.Collect(maps.Values(t.madeOf)), sold)...)...)
 	filings, errs[3] = s.book.FiledAnswers()
 	t.said, errs[4] = book.SupplierSaid.All(s.book)
 	t.states, errs[5] = book.SupplierState.All(s.book)
 	t.asked, errs[6] = s.askedMaterials()
 	t.numbers, errs[7] = s.book.LineNumbers()
-	for _, p := range slices.SortedFunc(maps.Values(t.byEvent), func(a, b book.Trade) int { return cmp.Compare(a.Entry, b.Entry) }) {
-		t.purchases[p.Item] = append(t.purchases[p.Item], p)
-	}
 	for _, f := range filings {
 		if t.filings[wire.ItemID(f.Attest.Item)]++; f.Withdrawn {
 			t.filings[wire.ItemID(f.Attest.Item)]++
@@ -178,15 +179,10 @@ func (s *Suppliers) newTracer(questions []Question) (*tracer, error) {
 	return t, cmp.Or(errs[:]...)
 }
 
-func (s *Suppliers) purchasesByEvent() (map[ledger.EventID]book.Trade, error) {
-	trades, err := s.book.Trades(book.Purchases)
-	all, n := make(map[ledger.EventID]book.Trade, len(trades)), s.core.Namer()
-	for _, p := range trades {
-		p = n.NamedTrade(p)
-		p.Name = words.OneLine(p.Name)
-		all[p.Event] = p
-	}
-	return all, err
+// withSupplier returns a purchase with the name of its supplier.
+func withSupplier(n business.Namer, p book.Trade) book.Trade {
+	p.Name = words.OneLine(n.NamedTrade(p).Name)
+	return p
 }
 
 // askedMaterials returns what any request has had.
@@ -213,13 +209,13 @@ func (t *tracer) purchasesBehind(ctx context.Context, sale book.Trade) (found []
 		if err != nil {
 			return nil, err
 		}
-		if len(rows) > 0 && (len(t.purchases[sale.Item]) == 0 || len(rows[0].View.GetMatter().GetChildren()) > 0) {
+		if len(rows) > 0 && (len(t.purchases.Of(sale.Item)) == 0 || len(rows[0].View.GetMatter().GetChildren()) > 0) {
 			whole, err := t.core.Records.WithParts(rows[0].Copy, 0)
 			if err != nil {
 				return nil, err
 			}
 			sources, err := t.core.Lineage.SourcesOf(ctx, whole)
-			if err != nil {
+			if err := cmp.Or(err, t.purchases.Load(sources...)); err != nil {
 				return nil, err
 			}
 			t.madeOf[sale.Item] = append(t.madeOf[sale.Item], sources...)
@@ -231,7 +227,7 @@ func (t *tracer) purchasesBehind(ctx context.Context, sale book.Trade) (found []
 			continue
 		}
 		found = append(found, p)
-		if first := t.purchases[p.Item][0]; stillHasSupplier(first, p) { // the goods were bought back
+		if first := withSupplier(t.names, t.purchases.Of(p.Item)[0]); stillHasSupplier(first, p) { // the goods were bought back
 			found = append(found, first)
 		}
 	}
@@ -242,7 +238,7 @@ func (t *tracer) purchasesBehind(ctx context.Context, sale book.Trade) (found []
 // a customer are not bought anew.
 func (t *tracer) purchaseOf(item ledger.ItemID, before uint64) (book.Trade, bool) {
 	for _, split := range append([]book.Split{{From: item}}, t.descents.Of(item)...) {
-		for i, p := range slices.Backward(t.purchases[split.From]) {
+		for i, p := range slices.Backward(t.purchases.Of(split.From)) {
 			if p.Entry < before && (i == 0 || p.WithMember()) {
 				return p, true
 			}
@@ -348,7 +344,11 @@ func (s *Suppliers) forCustomers() (gaps []*Material, inStock map[ledger.ItemID]
 		items = append(items, from.Item)
 	}
 	rows, rowsErr := s.book.RowsByID(items)
-	purchases, purchasesErr := s.purchasesByEvent()
+	trades, purchasesErr := s.book.TradesAbout(items, book.Purchases)
+	purchases, names := map[ledger.EventID]book.Trade{}, s.core.Namer()
+	for _, p := range trades {
+		purchases[p.Event] = withSupplier(names, p)
+	}
 	numbers, numbersErr := s.book.SupplierNumbers(items)
 	said, saidErr := book.SupplierSaid.All(s.book)
 	states, err := book.SupplierState.All(s.book)

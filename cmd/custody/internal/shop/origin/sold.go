@@ -42,7 +42,7 @@ const refusedText = "the ledger refuses it, as when a later owner has changed th
 // registered items that stand for what was sold or worked on. It asks no node.
 func (s *Suppliers) materialsToAnswer(text string) (materials []*Material, supplier string, err error) {
 	materials, supplier, err = s.materialsFrom(text)
-	latest, first, purchasesErr := s.purchases.latestAndFirstPurchases()
+	latest, first, purchasesErr := s.purchases.purchasesFrom(func(name string) bool { return equalNames(name, supplier) })
 	if err := cmp.Or(err, purchasesErr); err != nil {
 		return nil, "", err
 	}

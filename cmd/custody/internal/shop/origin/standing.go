@@ -122,7 +122,7 @@ func (s *Suppliers) PlanStanding(ctx context.Context, supplier string) (*Answer,
 // EndStanding deletes a supplier's standing answer on a material, or on all, and returns what it deleted.
 // Origins that were recorded by it stay.
 func (s *Suppliers) EndStanding(supplier, material string) (ended []StandingAnswer, err error) {
-	purchases, purchasesErr := s.purchases.supplierPurchases()
+	purchases, _, purchasesErr := s.purchases.purchasesFrom(beginsLike(supplier))
 	all, err := s.StandingAnswers()
 	if err := cmp.Or(purchasesErr, err); err != nil {
 		return nil, err

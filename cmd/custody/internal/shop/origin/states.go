@@ -58,13 +58,17 @@ func (s *Suppliers) MemberRequest(gaps []*Material) (lines []MemberLine, note bo
 // MemberStates returns the notes for what a member says of the requests that it was mailed.
 func (s *Suppliers) MemberStates(member ledger.PartyID, lines []MemberLine) ([]book.Note, error) {
 	requests, requestsErr := requestNote.All(s.book)
-	purchases, err := s.purchasesByEvent()
+	purchases, err := s.book.PurchasesFrom(member)
 	if err := cmp.Or(requestsErr, err); err != nil {
 		return nil, err
 	}
+	isMembers := map[SaleID]bool{}
+	for _, p := range purchases {
+		isMembers[SaleID(p.Event)] = true
+	}
 	said := map[MemberLine]inquiry.State{}
 	for _, l := range lines {
-		if purchases[ledger.EventID(l.Sale)].Partner == member {
+		if isMembers[l.Sale] {
 			said[MemberLine{Sale: l.Sale, Material: l.Material}] = l.State
 		}
 	}
@@ -129,7 +133,13 @@ type Replied struct {
 // ReadReplied leaves out the rows that are not as the business sent them.
 func (s *Suppliers) ReadReplied(rows []inquiry.Answered) (*Replied, error) {
 	requests, requestsErr := requestNote.All(s.book)
-	purchases, err := s.purchases.supplierPurchases()
+	var items []ledger.ItemID
+	for _, row := range rows {
+		if asked := requests[row.Reference.Request].Rows; row.Reference.Row > 0 && row.Reference.Row <= len(asked) {
+			items = append(items, asked[row.Reference.Row-1].About.Item)
+		}
+	}
+	purchases, err := s.purchases.supplierPurchases(items...)
 	if err := cmp.Or(requestsErr, err); err != nil {
 		return nil, err
 	}

@@ -37,6 +37,12 @@ func checkSupplierName(name string) error {
 	return planning.NewPlan(nil).Hide(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "supplier", name)
 }
 
+// beginsLike returns a test of whether findSupplier may take a name for a text.
+func beginsLike(text string) func(name string) bool {
+	wanted := parse.Key(text)
+	return func(name string) bool { return strings.HasPrefix(parse.Key(name), wanted) }
+}
+
 // findSupplier returns the name that text is, or else the only one that begins with it.
 func findSupplier(text string, purchases ...map[ledger.ItemID]book.Trade) (string, error) {
 	wanted := parse.Key(text)

@@ -363,17 +363,13 @@ func (s *Service) usedUp(rows []*book.Row) (all []proof.Omission, err error) {
 func (s *Service) addOwnWord(
 	ctx context.Context, own *declaration.Declarant, goods *selection, batches []*declaration.Batch, named bool,
 ) (standIns map[string]string, err error) {
-	trades, err := s.book.Trades(book.Purchases)
+	sellers, err := s.book.Counterparts(book.Suppliers)
 	if err != nil {
 		return nil, err
 	}
 	unknown, err := s.supplier.LotsSaidUnknown()
 	if err != nil {
 		return nil, err
-	}
-	bought := make(map[ledger.ItemID]book.Trade, len(trades))
-	for _, t := range slices.Backward(trades) { // the first purchase is the one before the registration
-		bought[t.Item] = t
 	}
 	own.Items, own.Purchases, own.Names = map[string]declaration.OwnItem{}, map[string]declaration.Purchase{}, map[string]string{}
 	names, err := s.core.ReadNames()
@@ -389,7 +385,10 @@ func (s *Service) addOwnWord(
 	if err != nil {
 		return nil, err
 	}
-	finder := &purchaseFinder{views: views{core: s.core}, splits: splits, bought: bought, withMembers: named, asArrived: goods.changedSinceArrival()}
+	finder := &purchaseFinder{
+		views: views{core: s.core}, splits: splits, purchases: s.core.Lineage.NewPurchaseCache(splits),
+		withMembers: named, asArrived: goods.changedSinceArrival(),
+	}
 	describe := func(t book.Trade) declaration.Purchase {
 		if t.WithMember() {
 			t.Name = cmp.Or(contacts[t.Partner.String()], t.Partner.String())
@@ -405,8 +404,13 @@ func (s *Service) addOwnWord(
 			return nil, err
 		}
 		finder.reset(rows)
-		if err := finder.addTo(ctx, own, b, describe); err != nil {
+		if err := finder.purchases.Load(b.ItemIDs()...); err != nil {
 			return nil, err
+		}
+		if len(sellers) > 0 {
+			if err := finder.addTo(ctx, own, b, describe); err != nil {
+				return nil, err
+			}
 		}
 		if err := finder.markAdditions(ctx, own, b); err != nil {
 			return nil, err

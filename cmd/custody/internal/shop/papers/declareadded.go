@@ -78,7 +78,7 @@ func (f *purchaseFinder) addedParts(ctx context.Context, piece declaration.Head)
 // mayHaveAdditions spares most pieces the reading of their history.
 func (f *purchaseFinder) mayHaveAdditions(id ledger.ItemID, view *custodyv1.ItemView) bool {
 	bill := view.GetMatter().GetBill()
-	if len(bill) == 0 || view.LastIndex == view.RegisteredIndex || view.LastIndex == f.bought[id].Entry {
+	if len(bill) == 0 || view.LastIndex == view.RegisteredIndex || view.LastIndex == f.bought(id).Entry {
 		return false
 	}
 	return view.Registration == nil || len(bill) != len(view.Registration.Bill) || f.core.Book.HasLostLine(id)

@@ -1,11 +1,13 @@
 package papers
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/lineage"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
@@ -18,19 +20,24 @@ import (
 type purchaseFinder struct {
 	views
 	splits      book.Splits
-	bought      map[ledger.ItemID]book.Trade
+	purchases   *lineage.PurchaseCache
 	withMembers bool
 	asArrived   map[ledger.ItemID]changedLine // the lines whose summaries are from before the business changed them
 	sources     sync.Map                      // of func() ([]ledger.ItemID, error), by item
+}
+
+// bought returns the first purchase of an item that is loaded, which is the one before its registration.
+func (f *purchaseFinder) bought(item ledger.ItemID) book.Trade {
+	if all := f.purchases.Of(item); len(all) > 0 {
+		return all[0]
+	}
+	return book.Trade{}
 }
 
 // addTo fills in own.Bought.
 func (f *purchaseFinder) addTo(
 	ctx context.Context, own *declaration.Declarant, b *declaration.Batch, describe func(book.Trade) declaration.Purchase,
 ) error {
-	if len(f.bought) == 0 {
-		return nil
-	}
 	all := b.Heads()
 	found := make([][][]book.Trade, len(all))
 	err := meter.Each(ctx, "Looking up your suppliers", len(all), func(ctx context.Context, i int) (err error) {
@@ -82,7 +89,7 @@ func (f *purchaseFinder) ofParts(ctx context.Context, s declaration.Head) ([][]b
 		if err != nil {
 			return nil, err
 		}
-		if t := f.bought[s.Item]; len(lots) == 0 && t.WithMember() && whole.View.GetLastIndex() == t.Entry {
+		if t := f.bought(s.Item); len(lots) == 0 && t.WithMember() && whole.View.GetLastIndex() == t.Entry {
 			lots = []ledger.ItemID{s.Item} // it came set in the piece
 		}
 		for _, lot := range lots {
@@ -91,7 +98,7 @@ func (f *purchaseFinder) ofParts(ctx context.Context, s declaration.Head) ([][]b
 				return nil, err
 			}
 			isOtherPiece := view.GetMatter().GetForm() == custodyv1.Form_FORM_PIECE && at.Line == 0 && len(lots) > 1
-			if t := f.bought[lot]; f.isSupplier(t, view) && !isOtherPiece {
+			if t := f.bought(lot); f.isSupplier(t, view) && !isOtherPiece {
 				found[n] = append(found[n], t)
 			}
 		}
@@ -104,7 +111,7 @@ func (f *purchaseFinder) ofArrivedParts(ctx context.Context, s declaration.Head)
 	view, err := f.get(ctx, s.Item)
 	found := make([][]book.Trade, len(s.Parts))
 	for n, part := range s.Parts {
-		if t := f.bought[s.Item]; (part.FromOutside || f.withMembers) && f.isSupplier(t, view) {
+		if t := f.bought(s.Item); (part.FromOutside || f.withMembers) && f.isSupplier(t, view) {
 			found[n] = []book.Trade{t}
 		}
 	}
@@ -126,7 +133,10 @@ func registeredFromSupplier(core *core.Core, lot *custodyv1.ItemView) bool {
 
 // lotsOf returns the purchased items that an item is, was split off or was made of.
 func (f *purchaseFinder) lotsOf(ctx context.Context, item ledger.ItemID, derived bool) ([]ledger.ItemID, error) {
-	isBought := func(id ledger.ItemID) bool { return f.bought[id].Purchase }
+	if err := f.purchases.Load(item); err != nil {
+		return nil, err
+	}
+	isBought := func(id ledger.ItemID) bool { return f.bought(id).Purchase }
 	for _, split := range f.splits.Of(item) {
 		if !isBought(item) {
 			item = split.From
@@ -140,6 +150,7 @@ func (f *purchaseFinder) lotsOf(ctx context.Context, item ledger.ItemID, derived
 	}
 	once, _ := f.sources.LoadOrStore(item, sync.OnceValues(func() ([]ledger.ItemID, error) {
 		sources, err := f.core.Lineage.SourcesOf(ctx, &records.Record{Copy: book.Copy{ID: item}})
+		err = cmp.Or(err, f.purchases.Load(sources...))
 		return slices.DeleteFunc(sources, func(id ledger.ItemID) bool { return !isBought(id) }), err
 	}))
 	return once.(func() ([]ledger.ItemID, error))()

@@ -45,7 +45,7 @@ func (s *Service) LotOf(item ledger.ItemID) (*Lot, error) {
 	members := splits.From(root)
 	lines, linesErr := s.core.Stock.Items(book.WithID(members...))
 	slices.SortFunc(lines, stock.ByNumber)
-	sales, err := s.core.Lineage.Trades(book.Sales)
+	sales, err := s.core.Lineage.TradesAbout(members, book.Sales)
 	return &Lot{
 		WithCustomers: slices.DeleteFunc(slices.Clone(lines), func(l *stock.Item) bool {
 			return l.ID == item || !s.core.IsCustomers(l.Raw().View)
@@ -53,7 +53,7 @@ func (s *Service) LotOf(item ledger.ItemID) (*Lot, error) {
 		Unsold: slices.DeleteFunc(lines, func(l *stock.Item) bool {
 			return l.ID == item || l.Raw().View.GetStatus() != custodyv1.ItemStatus_ITEM_STATUS_LIVE || !s.core.Owns(l.Raw().View)
 		}),
-		Sold: slices.DeleteFunc(sales, func(t book.Trade) bool { return !t.TakenBack.IsZero() || !slices.Contains(members, t.Item) }),
+		Sold: slices.DeleteFunc(sales, func(t book.Trade) bool { return !t.TakenBack.IsZero() }),
 	}, cmp.Or(linesErr, err)
 }
 

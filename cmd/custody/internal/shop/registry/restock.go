@@ -44,9 +44,9 @@ func (s *arrivalChecks) restock(ctx context.Context, p *planning.Plan, r Registr
 		return firstErr
 	}
 	all, allErr := s.core.Holdings.Products()
-	purchases, err := s.book.Trades(book.Purchases)
+	purchases, err := s.book.TradesWith(book.Suppliers, func(seller book.Counterpart) bool { return parse.Key(seller.Name) == parse.Key(r.Purchase.Supplier) })
 	if slices.ContainsFunc(purchases, func(t book.Trade) bool {
-		return t.Invoice == r.Purchase.Invoice && parse.Key(t.Name) == parse.Key(r.Purchase.Supplier) && all.Product(t.Item) == product
+		return t.Invoice == r.Purchase.Invoice && all.Product(t.Item) == product
 	}) {
 		p.Warn(business.Warning{Code: DeliveredBefore, Field: "invoice", Message: fmt.Sprintf(
 			"%.60q has a delivery with invoice %.60q already. Check that you are not entering the same delivery twice.", r.Stock, r.Purchase.Invoice)})

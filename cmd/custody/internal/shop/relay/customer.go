@@ -32,12 +32,29 @@ func (c *customer) id() string {
 	return book.SupplierID(c.Name)
 }
 
-// customers returns the named buyers of some items, or without any of all, by id.
-func (s *Service) customers(items ...ledger.ItemID) (map[string]*customer, error) {
-	trades, err := s.book.TradesAbout(items, book.Sales)
-	if len(items) == 0 {
-		trades, err = s.book.Trades(book.Sales)
+// customers returns the named customers that fit, by id.
+func (s *Service) customers(fits func(*customer) bool) (map[string]*customer, error) {
+	n := s.core.Namer()
+	sales, err := s.book.TradesWith(book.Customers, func(c book.Counterpart) bool {
+		return fits(buyerIn(n.NamedTrade(book.Trade{Partner: c.Partner, Name: c.Name})))
+	})
+	if err != nil {
+		return nil, err
 	}
+	all, err := s.buyersOf(book.ItemsOf(sales))
+	maps.DeleteFunc(all, func(_ string, c *customer) bool { return !fits(c) }) // they may lack their other sales
+	return all, err
+}
+
+func everyCustomer(*customer) bool { return true }
+
+func buyerIn(sale book.Trade) *customer {
+	return &customer{Name: words.OneLine(sale.Name), Member: sale.Partner}
+}
+
+// buyersOf returns the named buyers of some items, with their sales of those items, by id.
+func (s *Service) buyersOf(items []ledger.ItemID) (map[string]*customer, error) {
+	trades, err := s.book.TradesAbout(items, book.Sales)
 	last := map[ledger.ItemID]ledger.EventID{}
 	for _, t := range trades {
 		last[t.Item] = t.Event
@@ -49,7 +66,7 @@ func (s *Service) customers(items ...ledger.ItemID) (map[string]*customer, error
 		}
 		key := t.Partner.String() + t.Name
 		if byName[key] == nil {
-			c := &customer{Name: words.OneLine(t.Name), Member: t.Partner}
+			c := buyerIn(t)
 			all[c.id()] = cmp.Or(all[c.id()], c)
 			byName[key] = all[c.id()]
 		}
@@ -70,12 +87,15 @@ func named(all map[string]*customer, fits func(name string) bool) (found []*cust
 
 // customerNamed returns the one with exactly that name. One that was a customer before it joined is meant if both are.
 func (s *Service) customerNamed(name string) (*customer, error) {
-	all, err := s.customers()
+	all, err := s.customers(func(c *customer) bool { return c.id() == book.SupplierID(name) || parse.Key(c.Name) == parse.Key(name) })
 	if c := all[book.SupplierID(name)]; c != nil || err != nil {
 		return c, err
 	}
 	if found, _ := named(all, func(other string) bool { return parse.Key(other) == parse.Key(name) }); len(found) == 1 {
 		return found[0], nil
+	}
+	if all, err = s.customers(everyCustomer); err != nil {
+		return nil, err
 	}
 	_, similar := named(all, func(other string) bool { return origin.MayBeSame(other, name) || origin.Names(name, other) })
 	return nil, fault.New(UnknownCustomer, "customer", "your book has no sale to %.60q%s", name, words.After("; it has ", words.Some(similar, 3, "and")))

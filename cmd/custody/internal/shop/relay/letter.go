@@ -65,7 +65,7 @@ func (s *Service) Take(m *mail.Message) (bool, error) {
 	case l.Serial > 0:
 		return true, s.takeStates(m.From, l)
 	}
-	buyers, buyersErr := s.customers()
+	buyers, buyersErr := s.customers(func(c *customer) bool { return c.Member == m.From })
 	requests, err := s.requests()
 	c := buyers[(&customer{Member: m.From}).id()]
 	if err := cmp.Or(buyersErr, err); err != nil || c == nil {

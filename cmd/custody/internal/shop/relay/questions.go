@@ -196,7 +196,7 @@ func (s *Service) findQuestion(id string) (*customer, Question, error) {
 	if err != nil {
 		return nil, Question{}, err
 	}
-	buyers, err := s.customers()
+	buyers, err := s.customers(func(c *customer) bool { return c.isMember() && len(requests[c.id()]) > 0 })
 	if err != nil {
 		return nil, Question{}, err
 	}

@@ -64,7 +64,7 @@ type line struct {
 // Asker returns the customer whose name a request's title has; "" if there is none. choices then has all customers, the
 // likely ones first. The invoices in a request say nothing of who sent it.
 func (s *Service) Asker(t inquiry.Table) (name string, choices []string, _ error) {
-	all, err := s.customers()
+	all, err := s.customers(everyCustomer)
 	_, exact := named(all, func(name string) bool {
 		return slices.ContainsFunc(t.Askers, func(asker string) bool { return parse.Key(asker) == parse.Key(name) })
 	})

@@ -181,7 +181,7 @@ func (s *Service) Customers(ctx context.Context) ([]*Customer, error) {
 	news, err := s.core.Unrecorded.CustomerNews()
 	var buyers map[string]*customer
 	if len(news) > 0 && err == nil {
-		buyers, err = s.customers(slices.Collect(maps.Keys(news))...)
+		buyers, err = s.buyersOf(slices.Collect(maps.Keys(news)))
 	}
 	byID := map[string]*Customer{}
 	for id, c := range asking {
@@ -281,7 +281,7 @@ func (s *Service) update(ctx context.Context) (known cache, _ error) {
 func (s *Service) passAllOn(ctx context.Context) (map[string]*Customer, error) {
 	requests, requestsErr := s.requests()
 	asking, askingErr := customerNote.All(s.book)
-	buyers, err := s.customers()
+	buyers, err := s.customers(func(c *customer) bool { return len(requests[c.id()]) > 0 })
 	if err := cmp.Or(requestsErr, askingErr, err); err != nil {
 		return nil, err
 	}

@@ -29,39 +29,28 @@ const seriesSample = 50
 // numberer proposes stock numbers for goods from one partner. It reserves nothing.
 type numberer struct {
 	core *core.Core
-	used []string
-	// stones has the numbers of loose stones, which form series. Those of jewelry and metal stand for products.
-	stones map[custodyv1.Material][]string
 	// bought has the shop's number for each of the partner's.
 	bought map[string]string
 	// ahead has the next numbers of each series, and given those that are taken.
 	ahead map[custodyv1.Material][]string
 	given map[string]bool
+	// proposed has the numbers that next has returned.
+	proposed []string
 }
 
 func (s *Receiving) newNumberer(partner ledger.PartyID) (*numberer, error) {
-	n := &numberer{
-		core: s.core, stones: map[custodyv1.Material][]string{}, bought: map[string]string{},
-		ahead: map[custodyv1.Material][]string{}, given: map[string]bool{},
-	}
-	materials := map[ledger.ItemID]custodyv1.Material{}
-	goodsErr := s.book.Goods(book.In(book.Shelf, book.Busy, book.Gone), func(id ledger.ItemID, g *custodyv1.ItemRegister) {
-		materials[id] = g.Material
-	})
+	n := &numberer{core: s.core, bought: map[string]string{}, ahead: map[custodyv1.Material][]string{}, given: map[string]bool{}}
 	theirs, notesErr := book.SupplierStock.All(s.book)
 	purchases, purchasesErr := s.book.PurchasesFrom(partner)
-	theirNumber := map[ledger.ItemID]string{}
-	for _, t := range purchases {
-		theirNumber[t.Item] = theirs[t.Item.String()]
-	}
-	err := s.book.Items(func(i book.Item) error {
-		if i.Stock == "" {
-			return nil
-		}
-		n.used = append(n.used, i.Stock)
-		if m := materials[i.ID]; telling.IsStone(m) {
-			n.stones[m] = append(n.stones[m], i.Stock)
-		} else if number := theirNumber[i.ID]; number != "" && !book.IsNumberOf(i.Stock, n.bought[number]) {
+	items := book.ItemsOf(purchases)
+	isStone := map[ledger.ItemID]bool{}
+	goodsErr := s.book.Goods(book.WithID(items...), func(id ledger.ItemID, g *custodyv1.ItemRegister) {
+		isStone[id] = telling.IsStone(g.Material)
+	})
+	err := s.book.ItemsAmong(items, func(i book.Item) error {
+		number := theirs[i.ID.String()]
+		standsForProduct := i.Stock != "" && !isStone[i.ID]
+		if standsForProduct && number != "" && !book.IsNumberOf(i.Stock, n.bought[number]) {
 			n.bought[number] = i.Stock
 		}
 		return nil
@@ -78,7 +67,7 @@ func needsNumber(goods *stock.Item, mode custodyv1.Mode, isNewItem bool) bool {
 // assign gives a receipt its stock number. theirs is the seller's number for goods that are bought, or "".
 func (n *numberer) assign(r *Receipt, theirs string, goods *custodyv1.ItemRegister) (err error) {
 	if r.Stock, r.restocks, err = n.reordered(theirs, goods); err == nil && r.Stock == "" {
-		r.Stock = n.next(goods.GetMaterial())
+		r.Stock, err = n.next(goods.GetMaterial())
 	}
 	return err
 }
@@ -111,20 +100,36 @@ func (n *numberer) reordered(theirs string, goods *custodyv1.ItemRegister) (numb
 }
 
 // next returns an unused number from the series of such stones, or else from the general one.
-func (n *numberer) next(m custodyv1.Material) string {
-	const batch = 256
+func (n *numberer) next(m custodyv1.Material) (_ string, err error) {
 	for {
 		if len(n.ahead[m]) == 0 {
-			n.ahead[m] = continueSeries(n.stones[m], n.used, "S-0000", batch)
+			if n.ahead[m], err = n.lookAhead(m); err != nil {
+				return "", err
+			}
 		}
 		number := n.ahead[m][0]
 		n.ahead[m] = n.ahead[m][1:]
 		if !n.given[number] {
 			n.given[number] = true
-			n.used = append(n.used, number)
-			return number
+			n.proposed = append(n.proposed, number)
+			return number, nil
 		}
 	}
+}
+
+// lookAhead returns the next numbers for a material. The numbers of loose stones form series, whereas those of jewelry
+// and metal stand for products.
+func (n *numberer) lookAhead(m custodyv1.Material) (_ []string, err error) {
+	const start, batch = "S-0000", 256
+	var alike []string
+	if telling.IsStone(m) {
+		if alike, err = n.core.Book.LatestStoneNumbers(m, seriesSample); err != nil {
+			return nil, err
+		}
+	}
+	prefix, _ := latestSeries(alike, start)
+	used, err := n.core.Book.NumbersBeginning(prefix)
+	return continueSeries(alike, append(used, n.proposed...), start, batch), err
 }
 
 // checkNumber refuses a stock number that is in use, unless a purchase can be a further delivery of it.
@@ -144,9 +149,9 @@ func (s *Receiving) checkNumber(p *planning.Plan, r *Receipt) (err error) {
 	return s.core.CheckLabel(p.Item, label)
 }
 
-// continueSeries returns the count numbers after the highest of the series that the end of alike has most often,
-// or else after start. Numbers of parts, such as C-1.2, form no series.
-func continueSeries(alike, used []string, start string, count int) []string {
+// latestSeries returns the parts of the last number in the series that the end of alike has most often, or else those
+// of start. Numbers of parts, such as C-1.2, form no series.
+func latestSeries(alike []string, start string) (prefix, counter string) {
 	last := numbered.FindStringSubmatch(start)
 	votes, most := map[string]int{}, 0
 	for _, number := range alike[max(0, len(alike)-seriesSample):] {
@@ -156,20 +161,26 @@ func continueSeries(alike, used []string, start string, count int) []string {
 			}
 		}
 	}
+	return last[1], last[2]
+}
+
+// continueSeries returns the count numbers after the highest of the latestSeries.
+func continueSeries(alike, used []string, start string, count int) []string {
+	prefix, last := latestSeries(alike, start)
 	var highest uint64
 	for _, number := range slices.Concat(alike, used) {
-		if m := numbered.FindStringSubmatch(number); m != nil && strings.EqualFold(m[1], last[1]) {
+		if m := numbered.FindStringSubmatch(number); m != nil && strings.EqualFold(m[1], prefix) {
 			counter, _ := strconv.ParseUint(m[2], 10, 64)
 			highest = max(highest, counter)
 		}
 	}
 	width := 0
-	if last[2][0] == '0' {
-		width = len(last[2])
+	if last[0] == '0' {
+		width = len(last)
 	}
 	next := make([]string, count)
 	for i := range next {
-		next[i] = fmt.Sprintf("%s%0*d", last[1], width, highest+1+uint64(i))
+		next[i] = fmt.Sprintf("%s%0*d", prefix, width, highest+1+uint64(i))
 	}
 	return next
 }

@@ -2,7 +2,6 @@ package till
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // BeforePurchase is the code of a line that is dated before the shop bought its goods.
@@ -27,41 +25,38 @@ type arrival struct {
 // minuteLayout sorts as text, like the day and time of a receipt.
 const minuteLayout = "2006-01-02 15:04"
 
-// arrivals finds the arrival of items from one reading of the book.
+// arrivals finds the arrival of items.
 type arrivals struct {
-	book      *book.Book
-	descents  book.Splits
-	purchases map[ledger.ItemID]book.Trade // the latest of each item, or else that of its lot
-	counted   map[string]string            // by stock number, the minute of the last sale by a stock list
+	*Service
+	descents book.Splits
+	counted  map[string]string // by stock number, the minute of the last sale by a stock list
 }
 
 func (s *Service) loadArrivals() (*arrivals, error) {
-	trades, err := s.book.Trades(book.Purchases)
-	if err != nil {
-		return nil, err
-	}
 	soldByList, err := book.SoldByList.All(s.book)
 	if err != nil {
 		return nil, err
 	}
-	a := &arrivals{book: s.book, purchases: map[ledger.ItemID]book.Trade{}, counted: map[string]string{}}
+	a := &arrivals{Service: s, counted: map[string]string{}}
 	for _, sale := range soldByList {
 		a.counted[sale.Stock] = max(a.counted[sale.Stock], sale.At.Local().Format(minuteLayout))
 	}
-	for _, t := range trades {
-		a.purchases[t.Item] = t
-	}
-	inherited, err := s.core.Lineage.InheritedPurchases(a.purchases)
-	if err != nil {
-		return nil, err
-	}
-	maps.Copy(a.purchases, inherited)
 	a.descents, err = s.book.Descents()
 	return a, err
 }
 
-func (a *arrivals) of(l *stock.Item) (arrival, error) {
-	since := arrival{bought: format.ISODay(a.purchases[l.ID].At), entered: a.counted[l.Stock]}
+// of returns no arrival for goods that are not in stock, because no line can sell those.
+func (a *arrivals) of(l *stock.Item) (since arrival, _ error) {
+	if l.State != stock.InStock {
+		return since, nil
+	}
+	purchase, err := a.core.Lineage.PurchaseOf(l.ID)
+	if err != nil {
+		return since, err
+	}
+	if since.entered = a.counted[l.Stock]; purchase != nil {
+		since.bought = format.ISODay(purchase.At)
+	}
 	view := l.Raw().View
 	if lot := a.descents.LotOf(l.ID); lot != l.ID {
 		rows, err := a.book.Rows(book.WithID(lot))

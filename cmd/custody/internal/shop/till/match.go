@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -198,12 +199,10 @@ func (s *Service) newOrderMatcher(file *orderfile.File, answers []Answer) (*orde
 	if m.arrivals, err = s.loadArrivals(); err != nil {
 		return nil, err
 	}
-	return m, s.book.Items(func(i book.Item) error {
-		if m.trades[i.ID] == nil {
-			return nil
-		}
+	return m, s.book.ItemsAmong(slices.Collect(maps.Keys(m.trades)), func(i book.Item) error {
 		m.soldAs[i.Stock] = append(m.soldAs[i.Stock], i.ID)
-		isPart := len(splits.Of(i.ID)) > 0 || m.deliveries.IsRestocked(i.ID)
+		_, isSplitOff := splits[i.ID]
+		isPart := isSplitOff || m.deliveries.IsRestocked(i.ID)
 		if whole := partSuffix.ReplaceAllString(i.Stock, ""); whole != i.Stock && isPart {
 			m.soldAs[whole] = append(m.soldAs[whole], i.ID)
 		}

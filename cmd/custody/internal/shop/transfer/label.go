@@ -49,15 +49,14 @@ func (r *planner) labelFor(l *Line) (label business.Label, err error) {
 // nextNumber continues the series after the highest number that the book has.
 func (r *planner) nextNumber() (string, error) {
 	if r.lastNumber == 0 {
-		err := r.book.Items(func(item book.Item) error {
-			digits, isInSeries := strings.CutPrefix(strings.ToUpper(item.Stock), seriesPrefix)
-			if number, err := strconv.ParseUint(digits, 10, 63); isInSeries && err == nil {
-				r.lastNumber = max(r.lastNumber, number)
-			}
-			return nil
-		})
+		used, err := r.book.NumbersBeginning(seriesPrefix)
 		if err != nil {
 			return "", err
+		}
+		for _, stock := range used {
+			if number, err := strconv.ParseUint(stock[len(seriesPrefix):], 10, 63); err == nil {
+				r.lastNumber = max(r.lastNumber, number)
+			}
 		}
 	}
 	r.lastNumber++

@@ -44,17 +44,11 @@ type legacy struct {
 
 // loadDeparted finds the goods that the supplier has from the business.
 func (r *planner) loadDeparted() error {
-	sales, err := r.book.Trades(book.Sales)
+	sales, err := r.book.TradesWith(book.Customers, func(c book.Counterpart) bool { return c.Name != "" && origin.MayBeSame(c.Name, r.Supplier) })
 	if err != nil {
 		return err
 	}
-	isSupplier := map[string]bool{}
-	sales = slices.DeleteFunc(sales, func(t book.Trade) bool {
-		if _, isKnown := isSupplier[t.Name]; !isKnown {
-			isSupplier[t.Name] = t.Name != "" && origin.MayBeSame(t.Name, r.Supplier)
-		}
-		return t.WithMember() || !t.TakenBack.IsZero() || !isSupplier[t.Name]
-	})
+	sales = slices.DeleteFunc(sales, func(t book.Trade) bool { return t.WithMember() || !t.TakenBack.IsZero() })
 	numbers, err := r.core.Holdings.NumbersAtSale(sales)
 	if err != nil {
 		return err
