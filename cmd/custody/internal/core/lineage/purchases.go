@@ -1,7 +1,6 @@
 package lineage
 
 import (
-	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -97,7 +96,10 @@ func (s *Tracer) InheritedPurchase(item ledger.ItemID) (*book.Trade, error) {
 		return nil, nil
 	}
 	trades, err := s.Book.TradesAbout(ancestors, book.Purchases)
-	if err := cmp.Or(err, s.completeTrades(trades)); err != nil {
+	if err == nil {
+		err = s.completeTrades(trades)
+	}
+	if err != nil {
 		return nil, err
 	}
 	latest := LatestByItem(trades)

@@ -215,7 +215,10 @@ func (t *tracer) purchasesBehind(ctx context.Context, sale book.Trade) (found []
 				return nil, err
 			}
 			sources, err := t.core.Lineage.SourcesOf(ctx, whole)
-			if err := cmp.Or(err, t.purchases.Load(sources...)); err != nil {
+			if err != nil {
+				return nil, err
+			}
+			if err := t.purchases.Load(sources...); err != nil {
 				return nil, err
 			}
 			t.madeOf[sale.Item] = append(t.madeOf[sale.Item], sources...)

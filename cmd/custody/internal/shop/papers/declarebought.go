@@ -1,7 +1,6 @@
 package papers
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -150,7 +149,9 @@ func (f *purchaseFinder) lotsOf(ctx context.Context, item ledger.ItemID, derived
 	}
 	once, _ := f.sources.LoadOrStore(item, sync.OnceValues(func() ([]ledger.ItemID, error) {
 		sources, err := f.core.Lineage.SourcesOf(ctx, &records.Record{Copy: book.Copy{ID: item}})
-		err = cmp.Or(err, f.purchases.Load(sources...))
+		if err == nil {
+			err = f.purchases.Load(sources...)
+		}
 		return slices.DeleteFunc(sources, func(id ledger.ItemID) bool { return !isBought(id) }), err
 	}))
 	return once.(func() ([]ledger.ItemID, error))()
