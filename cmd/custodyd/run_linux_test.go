@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -16,6 +15,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
 )
 
 func must[T any](value T, err error) T {
@@ -32,16 +32,10 @@ type loneNode struct {
 	http string
 }
 
-func freeAddress() string {
-	listener := must(net.Listen("tcp", "127.0.0.1:0"))
-	defer listener.Close()
-	return listener.Addr().String()
-}
-
 func foundLoneNode(t *testing.T) *loneNode {
 	t.Parallel()
-	n := &loneNode{t: t, dir: t.TempDir(), http: freeAddress()}
-	peer, client := freeAddress(), freeAddress()
+	n := &loneNode{t: t, dir: t.TempDir(), http: must(localnet.FreeAddress())}
+	peer, client := must(localnet.FreeAddress()), must(localnet.FreeAddress())
 	config := fmt.Sprintf("data_dir: data\nidentity_dir: identity\ngenesis: genesis.json\npeer_listen: %s\nclient_listen: %s\nhttp_listen: %s\n",
 		peer, client, n.http)
 	must(0, os.WriteFile(n.path("node.yaml"), []byte(config), 0o600))
