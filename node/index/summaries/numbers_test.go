@@ -393,3 +393,20 @@ func TestOwnersDismissedWordKeepsItsRecall(t *testing.T) {
 	w.Dismiss(id, w.Applied[len(w.Applied)-2].Event.ID)
 	w.want(w.inVersion(4, w.now(id)), "stop recalled")
 }
+
+// An undo ends only the claims of its own restatement, so it takes away no stop that the goods had before.
+func TestUndoWashesNoStolenNumber(t *testing.T) {
+	t.Parallel()
+	for _, registered := range [][]string{nil, {trueNumber}} {
+		for _, restated := range [][]string{{trueNumber}, {otherNumber}} {
+			w := newRevisionWorld(t)
+			w.reportStolen(w.shop, w.registerStone(w.shop, 100))
+			id := w.Make(w.seller, numbered(100, registered...))[0]
+			w.revise(w.seller, id, numbered(99, restated...))
+			w.Do(w.seller, w.Undo(id))
+			if got, want := w.inVersion(4, w.now(id)).Concerns.Has(summary.StolenNumber), registered != nil; got != want {
+				t.Errorf("registered with %v, restated with %v: the stop is %v, want %v", registered, restated, got, want)
+			}
+		}
+	}
+}
