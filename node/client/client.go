@@ -54,8 +54,13 @@ type Config struct {
 	// one of the client's addresses.
 	Prefer string
 	// Association is the name of the caller's own association. Its node is tried right after Prefer, so that other
-	// associations need not learn who is calling. An unknown name is ignored.
+	// associations need not learn who is calling. Ten minutes after reads have moved to another node, they try that
+	// association's node first again. An unknown name is ignored.
 	Association string
+	// ReadOnlyAt, if set, is called before each read that shows the login, from any goroutine. If it returns an
+	// association that has a node, only that node is asked, so that no other association learns what the caller looks
+	// at. Its error ends the read. It is ignored if there are Addresses.
+	ReadOnlyAt func(context.Context) (association string, err error)
 	// Known has the nodes' current addresses by node id, as saved from [Client.Learned]. If Addresses is empty,
 	// they are tried before the addresses that the ledger has. A wrong address only costs time, because the client
 	// checks each node's TLS key.
@@ -142,6 +147,10 @@ type Client struct {
 	toLeader   bool
 	leader     leader // nobody, unless toLeader
 
+	association string                                // see Config.Association
+	readOnlyAt  func(context.Context) (string, error) // may be nil
+	firstSince  atomic.Int64                          // when first was last set, in Unix nanoseconds
+
 	refusesStopped bool // the client belongs to a Dealer
 
 	checkpoints checkpoints
@@ -177,6 +186,11 @@ func New(config Config) (*Client, error) {
 	}
 	if c.witnesses, err = newWitnesses(config.Witnesses, config.WitnessQuorum); err != nil {
 		return nil, err
+	}
+	c.association = config.Association
+	c.beginAt(0)
+	if len(config.Addresses) == 0 {
+		c.readOnlyAt = config.ReadOnlyAt
 	}
 	if config.Dial != nil {
 		c.dialer = &dialer{dial: config.Dial}

@@ -118,6 +118,16 @@ func (l *logins) free(n *node) {
 	}
 }
 
+// freeFor lets the node with an id see the login, if another node has it.
+func (l *logins) freeFor(nodeID string) {
+	l.mu.Lock()
+	holder := l.holder
+	l.mu.Unlock()
+	if holder != nil && holder.id != nodeID {
+		l.free(holder)
+	}
+}
+
 // place gives where the login is shown over a connection that is up; nil for nowhere.
 func (l *logins) place() *place {
 	l.mu.Lock()

@@ -554,6 +554,52 @@ func TestTheNextNodeSeesTheLoginWhenOneIsGone(t *testing.T) {
 	}
 }
 
+func TestReadOnlyAtNeverAsksAnotherNode(t *testing.T) {
+	w := apitest.New(t)
+	item := registered(w)
+	rival, own := serveKnowing(t, w, 0, nil), serveKnowing(t, w, 1, nil)
+	var association string
+	c := w.Client(func(c *client.Config) {
+		inOrder(c)
+		c.Known = map[string]string{rival.Node: rival.Address, own.Node: own.Address, w.Genesis.Nodes[2].ID: nobody(t)}
+		c.ReadOnlyAt = func(context.Context) (string, error) { return association, nil }
+	})
+	read := func() error {
+		_, err := c.GetItem(t.Context(), item, client.Linearizable)
+		return err
+	}
+	if err := read(); err != nil || c.Answered() != rival.Address {
+		t.Fatalf("without an association, %s answered: %v", c.Answered(), err)
+	}
+	association = w.Genesis.Associations[1].Name
+	if err := read(); err != nil || c.Answered() != own.Address {
+		t.Fatalf("with an association, %s answered: %v", c.Answered(), err)
+	}
+	own.stop()
+	if err := read(); !errors.Is(err, client.ErrUnreachable) {
+		t.Errorf("without the own node: %v", err)
+	}
+	if _, err := c.Append(t.Context(), w.Register(w.Dealer())); err != nil {
+		t.Errorf("a write without the own node: %v", err)
+	}
+}
+
+func TestReadsReturnToTheOwnNode(t *testing.T) {
+	w := apitest.New(t)
+	item := registered(w)
+	rival, own := serveKnowing(t, w, 0, nil), serveKnowing(t, w, 1, nil)
+	c := w.Client(func(c *client.Config) {
+		inOrder(c)
+		c.Association, c.Prefer = w.Genesis.Associations[1].Name, rival.Address
+	}, &rival.Server, &own.Server)
+	for _, want := range []string{rival.Address, own.Address, own.Address} {
+		if _, err := c.GetItem(t.Context(), item, client.Linearizable); err != nil || c.Answered() != want {
+			t.Fatalf("%s answered, want %s: %v", c.Answered(), want, err)
+		}
+		c.PassOwnNodeRetry()
+	}
+}
+
 // TestNoLogin: an error of whoever gives logins ends the call as it is, before any node is
 // asked; none at all is shown as none.
 func TestNoLogin(t *testing.T) {

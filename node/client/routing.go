@@ -3,7 +3,11 @@ package client
 import (
 	"context"
 	"slices"
+	"time"
 )
+
+// ownNodeRetry is for how long reads stay at another node before they try that of the caller's association again.
+const ownNodeRetry = 10 * time.Minute
 
 // callKind is the purpose of a call.
 type callKind int
@@ -26,6 +30,9 @@ const (
 
 // begin gives the index of the place that a call begins at.
 func (c *Client) begin(ctx context.Context, kind callKind) int {
+	if kind == reading {
+		c.retryOwnNode()
+	}
 	last := int(c.first.Load())
 	switch kind {
 	case asking, entrusting:
@@ -47,6 +54,30 @@ func (c *Client) begin(ctx context.Context, kind callKind) int {
 		c.askLeader(ctx, c.places.all()[last])
 	}
 	return c.leader.index(last)
+}
+
+// beginAt has later calls begin at a place.
+func (c *Client) beginAt(at int) {
+	c.first.Store(int32(at))
+	c.firstSince.Store(time.Now().UnixNano())
+}
+
+// retryOwnNode has calls begin at the node of the caller's association again, once they have been away for
+// ownNodeRetry. Otherwise one slow answer would show all later reads of a running program to another association.
+func (c *Client) retryOwnNode() {
+	if c.association == "" || time.Since(time.Unix(0, c.firstSince.Load())) < ownNodeRetry {
+		return
+	}
+	own, hasNode := c.Members().InForce.NodeOf(c.association)
+	places := c.places.all()
+	at := slices.IndexFunc(places, func(p *place) bool { return p.node == own.ID && !p.retired.Load() })
+	if !hasNode || at < 0 {
+		return
+	}
+	c.logins.freeFor(own.ID)
+	if places[c.first.Load()].node != own.ID {
+		c.beginAt(at)
+	}
 }
 
 // sameNode tells whether two places are addresses of one node, as far as that is known.
@@ -88,7 +119,7 @@ func (c *Client) order(kind callKind, begin int) []int {
 func (c *Client) answered(f *found, kind callKind, begin int) {
 	c.places.all()[f.at].heard(true)
 	if f.at != begin && kind != checking {
-		c.first.Store(int32(f.at))
+		c.beginAt(f.at)
 	}
 	if !c.anyAnswer.Load() {
 		c.anyAnswer.Store(true)

@@ -20,6 +20,8 @@ const (
 type search struct {
 	client  *Client
 	kind    callKind
+	begin   int      // the place to try first
+	started bool     // plan has filled left
 	left    []int    // not tried yet, in their order
 	again   []int    // tried a second time
 	waiting []*found // connecting, in the order in which they began
@@ -39,13 +41,38 @@ type found struct {
 }
 
 func (c *Client) search(kind callKind, begin int) *search {
-	return &search{client: c, kind: kind, left: c.order(kind, begin)}
+	return &search{client: c, kind: kind, begin: begin}
+}
+
+// plan lists the places to try. For a read, it leaves out those that Config.ReadOnlyAt excludes.
+func (s *search) plan(ctx context.Context) (err error) {
+	c := s.client
+	var association string
+	if s.kind == reading && c.readOnlyAt != nil {
+		if association, err = c.readOnlyAt(ctx); err != nil {
+			return err
+		}
+	}
+	s.left, s.started = c.order(s.kind, s.begin), true
+	if association == "" {
+		return nil
+	}
+	if only, hasNode := c.Members().InForce.NodeOf(association); hasNode {
+		s.left = slices.DeleteFunc(s.left, func(at int) bool { return c.places.all()[at].node != only.ID })
+		c.logins.freeFor(only.ID)
+	}
+	return nil
 }
 
 // next gives the node to ask, until the next call or the end; nil when all were asked. An
-// error is Config.Login's, or the end of ctx.
+// error is that of Config.Login or Config.ReadOnlyAt, or the end of ctx.
 func (s *search) next(ctx context.Context) (*found, error) {
 	s.leave()
+	if !s.started {
+		if err := s.plan(ctx); err != nil {
+			return nil, err
+		}
+	}
 	f, err := s.find(ctx)
 	s.asked = f
 	return f, err
