@@ -70,9 +70,10 @@ func (a *Account) ClientOf(nodes []string) (*client.Client, error) {
 		config.Association = a.Profile.Association
 	}
 	if name := a.clerksAssociation(members); name != "" && len(nodes) == 0 {
-		// Another node would record what the clerk asks, so it does not come first even if it answered last.
+		// Even calls without a login begin at the clerk's own node, whichever node answered last.
 		config.Association, config.Prefer = name, ""
 	}
+	config.ReadOnlyAt = a.staffAssociationOf(&c)
 	if own := a.OwnNode(); own != nil {
 		config = own.clientConfig(config)
 	}
@@ -113,13 +114,8 @@ func (a *Account) clerksAssociation(members client.Members) string {
 	if err != nil {
 		return ""
 	}
-	for _, association := range members.Associations {
-		_, hasNode := members.InForce.NodeOf(association.Name)
-		if hasNode && (association.ID == party || slices.Contains(association.Keys, file.Public)) {
-			return association.Name
-		}
-	}
-	return ""
+	node, _ := members.InForce.NodeOf(associationOf(members, party, file.Public))
+	return node.Association
 }
 
 // nodeHere returns the address of the node that runs on this machine: an association's own

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -127,10 +126,8 @@ func (a *Account) associationOfKey(ctx context.Context, c *client.Client, member
 	if err != nil {
 		return "", err
 	}
-	for _, association := range members.Associations {
-		if slices.Contains(association.Keys, file.Public) {
-			return association.Name, nil
-		}
+	if name := associationOf(members, ledger.PartyID{}, file.Public); name != "" {
+		return name, nil
 	}
 	status, err := c.Status(ctx)
 	node, _ := members.InForce.Node(status.GetNodeId())
