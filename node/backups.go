@@ -56,6 +56,19 @@ func (n *Node) keepBackedUp() {
 	})
 }
 
+// backupProblem returns what the clerk must hear of the backups of a ledger with that many nodes, or "". Overdue
+// backups are more urgent than their disk, and the clerk hears of them only if there is no other problem.
+func backupProblem(s backup.State, nodes int) string {
+	switch {
+	case s.Problem != nil:
+		return s.Problem.Error()
+	case s.SharesDisk && nodes == 1 && !s.Overdue:
+		return "they are on the same disk as the only copy of the ledger, and would be lost with it; " +
+			"have backups.dir set to a folder on another disk"
+	}
+	return ""
+}
+
 func backupAlert(s backup.State) string {
 	last := "There is no good backup yet."
 	if !s.Good.IsZero() {

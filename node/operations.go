@@ -18,9 +18,7 @@ func (o operations) State() *custodyv1.GetOperationsResponse {
 	if n.schedule != nil {
 		s := n.schedule.State()
 		state.Backups = &custodyv1.BackupState{EveryMs: uint64(n.schedule.Every.Milliseconds()), GoodMs: unixMs(s.Good), GoodSize: s.Size, Overdue: s.Overdue}
-		if s.Problem != nil {
-			state.Backups.Problem = s.Problem.Error()
-		}
+		state.Backups.Problem = backupProblem(s, len(n.roster.State().Nodes()))
 	}
 	if n.site != nil {
 		state.Site = n.site.state.Load()

@@ -52,6 +52,8 @@ type State struct {
 	Size    uint64    // its entries
 	Problem error     // of the last attempt
 	Overdue bool      // there has been no good backup for two periods
+	// SharesDisk says that the last good backup is on the disk of the data folder, and would be lost with it.
+	SharesDisk bool
 }
 
 // State may be called from any goroutine.
@@ -80,6 +82,7 @@ func (s *Schedule) Step(ctx context.Context) (tried bool, err error) {
 	m, err := s.make(ctx, now)
 	if err == nil {
 		state.Good, state.Size, s.stale = now, m.Size, false
+		state.SharesDisk = SameDisk(s.Dir, s.DataDir)
 		if s.MayPrune == nil || s.MayPrune() {
 			err = s.prune(s.Keep, s.KeepDays, now)
 		}
@@ -89,7 +92,7 @@ func (s *Schedule) Step(ctx context.Context) (tried bool, err error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.state = State{Good: state.Good, Size: state.Size, Problem: err}
+	s.state = State{Good: state.Good, Size: state.Size, Problem: err, SharesDisk: state.SharesDisk}
 	return true, err
 }
 
@@ -101,6 +104,7 @@ func (s *Schedule) resume(now time.Time) {
 	s.started, s.tried = now, now
 	if all, err := s.List(); err == nil && len(all) > 0 {
 		s.state.Good, s.state.Size = all[0].Made, all[0].Size
+		s.state.SharesDisk = SameDisk(s.Dir, s.DataDir)
 		size, _ := s.Store.Head()
 		s.stale = size != all[0].Size || !bytes.Equal(readInvitations(s.DataDir), readInvitations(all[0].Dir))
 	}

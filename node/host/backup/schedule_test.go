@@ -42,6 +42,9 @@ func TestSchedule(t *testing.T) {
 	}
 	s = start()
 	step("soon after, and after a restart", time.Hour, false, false)
+	if !s.State().SharesDisk {
+		t.Error("a backup beside the data folder counts as on another disk")
+	}
 	now = now.Add(-time.Hour)
 	var all []backup.Dated
 	for range 7 {

@@ -79,6 +79,7 @@ func TestPilot(t *testing.T) {
 		found, err := p.try("operator", "custodyd", "doctor", config)
 		return err == nil && regexp.MustCompile(`(?s)ok +backups.*ok +e-mail.*ok +public`).MatchString(found)
 	})
+	p.has(p.run("clerk", "custody", append(clerk, "health")...), "Backups: needs attention", "another disk")
 	p.flood(path, func() {
 		for i := range 3 {
 			north("register", "--stock", fmt.Sprint("F-", i), "--carat", "0.3", "--nature", "natural", "--acquired", "stock-before-joining", "--wait", "final")

@@ -222,7 +222,7 @@ type BackupState struct {
 	EveryMs       uint64                 `protobuf:"varint,1,opt,name=every_ms,json=everyMs,proto3" json:"every_ms,omitempty"`
 	GoodMs        uint64                 `protobuf:"varint,2,opt,name=good_ms,json=goodMs,proto3" json:"good_ms,omitempty"`       // when the last good backup was begun
 	GoodSize      uint64                 `protobuf:"varint,3,opt,name=good_size,json=goodSize,proto3" json:"good_size,omitempty"` // its entries
-	Problem       string                 `protobuf:"bytes,4,opt,name=problem,proto3" json:"problem,omitempty"`                    // of the last attempt; empty if that succeeded
+	Problem       string                 `protobuf:"bytes,4,opt,name=problem,proto3" json:"problem,omitempty"`                    // why the last attempt failed, or that a lone node backs up to its own disk; else empty
 	Overdue       bool                   `protobuf:"varint,5,opt,name=overdue,proto3" json:"overdue,omitempty"`                   // no good backup for two periods
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -78,7 +78,7 @@ func checkBackups(b *custodyv1.BackupState) HealthCheck {
 	}
 	switch {
 	case b.Problem != "":
-		return HealthCheck{topic, HealthProblem, "The last backup failed: " + words.OneLine(b.Problem) + ". " + last}
+		return HealthCheck{topic, HealthProblem, "Your node reports a problem with its backups: " + words.OneLine(b.Problem) + ". " + last}
 	case b.Overdue:
 		return HealthCheck{topic, HealthProblem, "A backup is overdue. " + last}
 	case b.GoodMs == 0:

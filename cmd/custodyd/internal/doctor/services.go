@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/node/host/backup"
 	"github.com/custodyledger/custodyledger/node/host/offline"
 )
 
@@ -61,7 +62,7 @@ func (e *examination) checkBackups() {
 	default:
 		e.add("backups", OK, "%s has %d entries, and was verified %v ago", newest.Dir, newest.Size, age)
 	}
-	if sameDisk(nearestFolder(c.Dir), nearestFolder(e.config.DataDir)) {
+	if backup.SameDisk(nearestFolder(c.Dir), nearestFolder(e.config.DataDir)) {
 		e.add("backups", Warning, "%s is on the ledger's own disk, and would be lost with it; choose another disk, or copy it elsewhere regularly", c.Dir)
 	}
 }
