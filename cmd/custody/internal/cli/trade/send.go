@@ -38,7 +38,9 @@ goods are on their way already and the sending stays open until it is answered.
 With --part only so much of a parcel is sent: 2.5ct, or 2.5ct/10 for ten pieces.
 Of several equal pieces of jewelry, give the number alone: --part 2.
 On a terminal, or with --split, the part is split off first: the rest stays free to
-sell, and gets a new id. Otherwise the whole lot is locked until the answer.
+sell, and gets a new id. Otherwise the whole lot is locked until the answer. So a script
+must say --split here, unlike with 'custody shipment send'. A part for a non-member is
+always split off, and a part that is returned to a member never is.
 
 With --non-member the goods go at once to a business that is not on the ledger. A return
 is then one to their vendor, and --price is its credit.`,
