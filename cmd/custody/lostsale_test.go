@@ -11,27 +11,36 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/lostentries"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
-// wantLostSales demands that the list marks just these goods, in text and in JSON.
+// wantLostSales demands that the list marks just these goods, in text and in JSON, and leaves them out of its sums.
 func (d *pageDealer) wantLostSales(want ...string) {
 	d.t.Helper()
 	var list struct {
 		Items []struct {
-			Stock    string
-			SaleLost bool `json:"sale_lost"`
+			Stock      string
+			SaleLost   bool `json:"sale_lost"`
+			Micrograms uint64
 		}
+		Totals stock.Totals
 	}
 	output := sure(d.command("list", "-o", "json", "--passphrase-file=passphrase").Output())
 	sure(0, json.Unmarshal(output, &list))
 	var marked []string
+	var stones uint64
 	for _, item := range list.Items {
 		if item.SaleLost {
 			marked = append(marked, item.Stock)
+		} else if item.Stock != "LOT" {
+			stones += item.Micrograms
 		}
+	}
+	if list.Totals.SaleLost != len(want) || list.Totals.Micrograms != stones {
+		d.t.Errorf("the totals are %+v, want %d micrograms, and %d items left out", list.Totals, stones, len(want))
 	}
 	if slices.Sort(marked); !slices.Equal(marked, want) {
 		d.t.Fatalf("the list marks %q, want %q", marked, want)

@@ -153,6 +153,9 @@ func totalsText(t stock.Totals, shown int) string {
 	if t.Gone > 0 && (t.Micrograms > 0 || len(t.Prices) > 0) {
 		text += fmt.Sprintf("; the sums leave out %d used up, set or gone", t.Gone)
 	}
+	if t.SaleLost > 0 {
+		text += fmt.Sprintf("; the sums leave out %d with a lost sale", t.SaleLost)
+	}
 	if shown < t.Count {
 		text += fmt.Sprintf("; the first %d are shown", shown)
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // finding is the answer to a TableQuery. Goods on the shelf come from the book's listings. All others are worked out
-// anew, and so are those on the shelf that have a private concern or a queued sale.
+// anew, and so are those on the shelf that have a private concern, or a queued or lost sale.
 type finding struct {
 	query  TableQuery
 	listed book.ListingQuery
@@ -126,7 +126,12 @@ func (s *Service) liveItems(f *finding) ([]*Item, error) {
 	if err != nil {
 		return nil, err
 	}
+	lost, err := n.lost()
+	if err != nil {
+		return nil, err
+	}
 	own := slices.AppendSeq(slices.Collect(maps.Keys(noted)), maps.Keys(queued))
+	own = slices.AppendSeq(own, maps.Keys(lost))
 	if q.admitsShelf() {
 		unbuilt, err := s.BuildModel(book.Listings, nil, s.buildListings)
 		if err != nil {

@@ -48,6 +48,8 @@ type Totals struct {
 	Prices     []string `json:"prices"`        // a sum for each currency: "4500 EUR"
 	Unpriced   int      `json:"unpriced"`      // items that are in no sum
 	Gone       int      `json:"gone,omitzero"` // items that the weights and prices leave out
+	// SaleLost counts the items that the weights and prices leave out because they have a LostSale.
+	SaleLost int `json:"sale_lost,omitzero"`
 }
 
 // List answers a query from the book's copy.

@@ -108,7 +108,8 @@ func (r TableRow) soldWhole() bool {
 	return sold && r.row.View.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_LIVE && len(r.row.View.GetWithin()) == 0
 }
 
-// total adds up weights and prices. Customers' repairs are in no sum.
+// total adds up weights and prices. Customers' repairs are in no sum, and neither are goods with a lost sale, which have
+// left although the ledger shows them in stock.
 func total(stored []book.Sums, rows []TableRow) *Table {
 	t := &Table{Totals: Totals{Count: len(rows)}}
 	var prices money.Sum
@@ -133,6 +134,10 @@ func total(stored []book.Sums, rows []TableRow) *Table {
 		t.HasPrivate = t.HasPrivate || r.marks()&book.MarkPrivate != 0
 		if r.outOfTotals {
 			t.Gone++
+			continue
+		}
+		if r.LostSale != nil {
+			t.SaleLost++
 			continue
 		}
 		if r.Repair || !prices.Add(r.worth()) {
@@ -163,6 +168,9 @@ func (t *Table) Summary(tag telling.Tag) []string {
 	}
 	if t.Gone > 0 {
 		parts = append(parts, fmt.Sprintf("%d sold, set or gone, not in the totals", t.Gone))
+	}
+	if t.SaleLost > 0 {
+		parts = append(parts, fmt.Sprintf("%d with a lost sale, not in the totals", t.SaleLost))
 	}
 	return parts
 }
