@@ -19,8 +19,8 @@ import (
 // screenTimeout bounds the wait for the record of offered goods: a trade must not hang on a warning.
 const screenTimeout = 15 * time.Second
 
-// ScreenReceipt screens offered goods if the business has a rule file or a list. Nothing stops the receipt, which
-// may be the only true record of where the goods are.
+// ScreenReceipt screens offered goods if the business has a rule file or a list. Flagged goods need a person's
+// consent. No verdict forbids the receipt, which may be the only true record of where the goods are.
 func (s *Service) ScreenReceipt(ctx context.Context, p *planning.Plan, o ScreenOptions) {
 	ctx, cancel := context.WithTimeout(ctx, screenTimeout)
 	defer cancel()
@@ -45,7 +45,7 @@ func (s *Service) ScreenReceipt(ctx context.Context, p *planning.Plan, o ScreenO
 	case screen.Undetermined:
 		p.Warn(business.Warning{Code: GoodsUndecided, Routine: true, Message: p.Goods.Title() + ". " + text})
 	case screen.Flagged:
-		p.Warn(business.Warning{Code: GoodsFlagged, Routine: true, Message: p.Goods.Title() + ". " + text})
+		p.Warn(business.Warning{Code: GoodsFlagged, Message: p.Goods.Title() + ". " + text})
 	}
 }
 
@@ -84,7 +84,7 @@ type Delivered struct {
 }
 
 // ScreenDelivery screens the goods of acceptances if the business has rules or lists, or their origin is wanted.
-// It returns a line for each plan, or none. As in ScreenReceipt, nothing stops the receipt.
+// It returns a line for each plan, or none. Its warnings are those of ScreenReceipt.
 func (s *Service) ScreenDelivery(
 	ctx context.Context, plans []*planning.Plan, withOrigin bool,
 ) (lines []Delivered, warnings []business.Warning) {
@@ -125,7 +125,7 @@ func (s *Service) ScreenDelivery(
 			for _, reason := range item.mainReasons() {
 				causes = words.AppendOnce(causes, reason.Cause())
 			}
-			warnings = append(warnings, business.Warning{Code: code, Routine: true, Message: fmt.Sprintf("%s. %s.",
+			warnings = append(warnings, business.Warning{Code: code, Routine: verdict != screen.Flagged, Message: fmt.Sprintf("%s. %s.",
 				plans[i].Goods.Title(), words.Join(": ", "Screening", telling.Capital(verdict.String()), strings.Join(causes, "; ")))})
 		}
 	}

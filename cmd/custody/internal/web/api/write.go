@@ -236,7 +236,7 @@ func once[In, Out any](handle func(*call, In) (Out, error)) func(*call, In) (Out
 
 // againstGoods are the routine warnings that a script goes past, and a caller of the API does not.
 var againstGoods = []fault.Code{
-	planning.GoodsInDoubt, stock.GoodsListed, screening.GoodsFlagged, screening.GoodsUndecided, screening.GoodsNotScreened,
+	planning.GoodsInDoubt, stock.GoodsListed, screening.GoodsUndecided, screening.GoodsNotScreened,
 	origin.SupplierPublished, registry.VoidedBefore, registry.DocumentsLapse, registry.LastingWarning,
 }
 
