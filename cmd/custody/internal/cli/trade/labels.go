@@ -50,7 +50,8 @@ stone, report number, and a QR code with a link as 'custody share-link' makes it
 				return err
 			}
 			warnOf(a, concerns)
-			return a.Print(labelsResult{labels, concerns})
+			public, private := papers.ByAudience(concerns)
+			return a.Print(labelsResult{labels, public, private})
 		},
 	}
 	flags.add(cmd, papers.LabelDays)
@@ -64,6 +65,7 @@ stone, report number, and a QR code with a link as 'custody share-link' makes it
 type labelsResult struct {
 	Labels   []certificate.Label `json:"labels"`
 	Concerns []papers.Unprinted  `json:"concerns"`
+	Private  []papers.Unprinted  `json:"private_concerns,omitempty"`
 }
 
 func (r labelsResult) Text(w io.Writer) {

@@ -38,7 +38,8 @@ pieces sold to customers before then still work. A key revoked as compromised en
 			link, err := s.Papers.ShareLink(cmd.Context(), item, terms)
 			a.Advise(link.Warnings)
 			warnOf(a, link.Concerns)
-			return a.Show(linkResult{link.URL, item.String(), terms.Until.UnixMilli(), link.Concerns}, err)
+			public, _ := papers.ByAudience(link.Concerns) // the result may itself go to the buyer
+			return a.Show(linkResult{link.URL, item.String(), terms.Until.UnixMilli(), public}, err)
 		},
 	}
 	flags.add(cmd, papers.ShareLinkDays)

@@ -21,6 +21,22 @@ type Unprinted struct {
 // unmatchedNews is the code of an Unprinted that gives unrecorded.Finder.UnmatchedWarning.
 const unmatchedNews = summary.Code(unrecorded.NewsUnmatched)
 
+// isForShopAlone reports whether no buyer may get the concern.
+func (u Unprinted) isForShopAlone() bool { return u.Private() || u.Code == unmatchedNews }
+
+// ByAudience divides concerns into those that a buyer may see, and those that are for the shop alone.
+func ByAudience(concerns []Unprinted) (public, private []Unprinted) {
+	public = []Unprinted{}
+	for _, c := range concerns {
+		if c.isForShopAlone() {
+			private = append(private, c)
+		} else {
+			public = append(public, c)
+		}
+	}
+	return public, private
+}
+
 func (u Unprinted) String() string {
 	text := words.OneLine(u.Name) + ": " + u.Ranked()
 	switch {
@@ -36,7 +52,7 @@ func (u Unprinted) String() string {
 		text += " Certificates and invoices warn of the name too."
 	case u.Code == summary.CountryListed:
 		text += " Certificates and invoices warn of the country too. Links and other papers only name it."
-	case u.Private(), u.Code == unmatchedNews:
+	case u.isForShopAlone():
 		text += " Your papers do not show this."
 	}
 	return text
