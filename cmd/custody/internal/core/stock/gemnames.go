@@ -34,8 +34,8 @@ func (item *Item) NamedGems() string {
 
 // GemNames returns the shop's names of the gems in the item and in all that is set in it.
 func (item *Item) GemNames() (names format.GemNames) {
-	for _, id := range item.recordedParts().Items() {
-		names = append(names, item.gemNamesOf(id)...)
+	for record := range eachRecord(item.recordedParts()) {
+		names = append(names, item.gemNamesOf(record.ID).In(record.Goods)...)
 	}
 	return names
 }

@@ -164,10 +164,7 @@ func (t *Tx) Restore(steps []Step) {
 		}
 		for _, e := range steps[i].Edits {
 			t.setNote(e.Kind, e.Subject, e.Was)
-			if key, ok := strings.CutPrefix(string(e.Kind), detailPrefix); ok {
-				t.exec(`UPDATE items SET details = json_patch(details, json_object(?, nullif(?, ''))) WHERE item = ?`,
-					key, e.Was, e.Subject)
-			} else if slices.Contains(datedColumns, string(e.Kind)) {
+			if slices.Contains(datedColumns, string(e.Kind)) {
 				t.exec(`UPDATE items SET `+string(e.Kind)+` = ? WHERE item = ?`, e.Was, e.Subject)
 			}
 		}

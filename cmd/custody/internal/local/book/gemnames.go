@@ -11,27 +11,55 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// OutdateGemNames drops an item's gem names once for each entry after which its gems may be other ones.
+// OutdateGemNames forgets an item's gem names, once for each entry after which other gems may have taken the place of
+// the named ones. That needs both a removal and an addition, because a removal alone leaves only named gems, and an
+// addition alone leaves more gems than names. A revision needs nothing here: the fix itself stores the new names.
 func (t *Tx) OutdateGemNames(item ledger.ItemID, history []client.Entry) {
-	for _, entry := range slices.Backward(history) {
+	var (
+		hasRemoval, isAmended bool
+		added                 format.GemNames
+		last                  uint64 // the index of the last entry that amended the item or added a gem
+	)
+	for _, entry := range history {
+		var lines []*custodyv1.BillLine
 		switch body := entry.Event.Body.(type) {
-		case *custodyv1.Downgrade:
 		case *custodyv1.Amend:
-			if body.Revision != nil { // the fix itself drops the names if it changes a gem, so that others survive it
-				continue
+			if body.Revision == nil {
+				isAmended, last = true, entry.Index
 			}
+		case *custodyv1.Downgrade:
+			if body.Nature != 0 { // a gem may have left one nature for another
+				hasRemoval, last = true, entry.Index
+				added = added.With(custodyv1.Material_MATERIAL_GEM, "other", body.Nature, "")
+			}
+		case *custodyv1.Specify:
+			lines = body.Added
 		case *custodyv1.Transform:
-			if body.LineRemoval == nil || len(body.Inputs) == 0 || !bytes.Equal(body.Inputs[0].Item, item[:]) {
-				continue
+			if len(body.Inputs) > 0 && bytes.Equal(body.Inputs[0].Item, item[:]) {
+				hasRemoval = hasRemoval || body.LineRemoval != nil
+				lines = body.Additions
 			}
-		default:
-			continue
 		}
-		if index := fmt.Sprint(entry.Index); !t.exists(`notes WHERE kind = ? AND subject = ? AND value = ?`, string(partsChanged), item.String(), index) {
-			partsChanged.Put(t, item, index)
-			t.DropGemNames(item)
+		if gems := format.NameGems(&custodyv1.ItemRegister{Bill: lines}, func(int) string { return "" }); gems != nil {
+			added, last = append(added, gems...), entry.Index
 		}
+	}
+
+	mayBeReplaced := isAmended || hasRemoval && added != nil
+	index := fmt.Sprint(last)
+	if !mayBeReplaced || t.exists(`notes WHERE kind = ? AND subject = ? AND value = ?`, string(partsChanged), item.String(), index) {
 		return
+	}
+	partsChanged.Put(t, item, index)
+	if isAmended {
+		t.DropGemNames(item)
+		return
+	}
+	var details string
+	t.each(`SELECT details FROM items WHERE item = ?`, []any{&details}, func() bool { return false }, item.String())
+	names := format.GemNamesIn(details)
+	if kept := names.Against(added); !slices.Equal(kept, names) {
+		DetailNote(format.GemNamesKey).Put(t, item, kept.String())
 	}
 }
 

@@ -17,9 +17,12 @@ const (
 	replaceNote = ` ON CONFLICT DO UPDATE SET value = excluded.value, changed_at = max(changed_at + 1, excluded.changed_at) WHERE value != excluded.value`
 )
 
-// setNote sets a value; an empty one deletes it.
+// setNote sets a value; an empty one deletes it. The note of an item's detail also changes that detail.
 func (t *Tx) setNote(kind Kind, subject, value string) {
 	t.exec(`INSERT INTO notes VALUES (?, ?, ?, `+now+`)`+replaceNote, string(kind), subject, value)
+	if key, isDetail := strings.CutPrefix(string(kind), detailPrefix); isDetail {
+		t.exec(`UPDATE items SET details = json_patch(details, json_object(?, nullif(?, ''))) WHERE item = ?`, key, value, subject)
+	}
 }
 
 // note gives a value, or "".

@@ -117,7 +117,7 @@ const (
 	linesRemoved NoteKind[ledger.ItemID, RemovedLines] = "lines removed"
 	// madeOfLine is the stable number of the line that the item was in its piece.
 	madeOfLine NoteKind[ledger.ItemID, uint32] = "made of line"
-	// partsChanged is the index of the last entry for which OutdateGemNames has dropped the item's names.
+	// partsChanged is the index of the last entry for which OutdateGemNames has checked the item's names.
 	partsChanged NoteKind[ledger.ItemID, string] = "parts changed"
 	// repairedPiece is the piece that a repair added parts to.
 	repairedPiece NoteKind[WorkName, ledger.ItemID] = "repaired piece"

@@ -71,6 +71,8 @@ func (earlier EarlierWeights) Plan(ctx context.Context, s *Service) (_ *planning
 	}
 	if isExcused := onlyDrops || onlyGivesBack; !isExcused || r.mayHideGrownShare(dropsLine) {
 		mark = r.mark
+	} else {
+		r.Warnings = slices.DeleteFunc(r.Warnings, func(w business.Warning) bool { return w.Code == GoodsRestated })
 	}
 	b, err := s.fixBatch(ctx, []*record{r}, nil)
 	return b, mark, err

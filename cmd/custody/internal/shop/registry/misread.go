@@ -217,7 +217,9 @@ func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, found []recheck.
 	}
 	x.fixed = append(x.fixed, r)
 	for _, p := range plans { // the rest only repeats that the origin is misread
-		p.Warnings = slices.DeleteFunc(p.Warnings, func(w business.Warning) bool { return w.Code != LastingWarning && w.Code != DocumentsLapse })
+		p.Warnings = slices.DeleteFunc(p.Warnings, func(w business.Warning) bool {
+			return w.Code != LastingWarning && w.Code != DocumentsLapse && w.Code != GoodsRestated
+		})
 		p.Concerns = slices.DeleteFunc(p.Concerns, func(c stock.ItemConcern) bool { return c.Code == summary.OriginMisread })
 	}
 	return plans, err

@@ -1,7 +1,6 @@
 package registry
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,9 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -31,8 +27,11 @@ import (
 
 // This file has fixes under rules version 5, where an owner restates its goods whatever they have been through.
 
-// NameOutdated warns that the shop's own name for goods contradicts their fixed record.
-const NameOutdated fault.Code = "name-outdated"
+// Codes of warnings about a restatement.
+const (
+	NameOutdated  fault.Code = "name-outdated"  // the shop's own name for goods contradicts their fixed record
+	GoodsRestated fault.Code = "goods-restated" // papers will say that an owner restated the goods
+)
 
 // piecesAround asks for the pieces that an item is set in, the innermost first. It stops at a piece that the node does
 // not show, which is then not the business's.
@@ -157,6 +156,9 @@ func (s *Service) revise(ctx context.Context, r *record, f Fix, lot *Lot) ([]*pl
 
 	// If a new item gets the surplus, the item itself may need no event.
 	plans, err := s.reviseTo(ctx, r, d, endsKept, lot)
+	if err == nil && plans != nil {
+		r.carryGemNames(d)
+	}
 	switch {
 	case r.surplus == nil:
 		return plans, err
@@ -189,6 +191,9 @@ func (s *Service) reviseTo(ctx context.Context, r *record, d *draft, endsKept bo
 			s.withdrawKept(r)
 			return nil, nil
 		}
+		if r.renameGems(d) {
+			return nil, nil
+		}
 		return nil, fault.New(NothingToFix, "", "the record of %s says that already; change what is wrong", r.Goods.Label)
 	}
 	x.changes = summary.ChangesOf(provenance.PreviewRevision(r.goods, d.goods, d.dropped))
@@ -218,7 +223,6 @@ func (s *Service) reviseTo(ctx context.Context, r *record, d *draft, endsKept bo
 	if endsKept {
 		x.Change().Notes = append(x.Change().Notes, book.CorrectionsRecorded.Note(r.Item, s.core.Synced()))
 	}
-	x.dropNamesOfNewGems(d.values)
 	return []*planning.Plan{r.Plan}, s.restoreNotesOnUndo(r.Plan)
 }
 
@@ -287,8 +291,9 @@ func (s *Service) restate(ctx context.Context, x *itemFix, dropped []*custodyv1.
 			return err
 		}
 	}
-	if x.mark != "" && !x.isMarked { // otherwise a warning has the mark
-		x.remarks = append(x.remarks, x.mark)
+	if x.mark != "" && !x.isMarked { // otherwise the warning GoodsAdded has the mark
+		x.isMarked = true
+		x.Warn(business.Warning{Code: GoodsRestated, Routine: true}.About(x.Goods.Label, x.mark))
 	}
 	x.warnIfPublished()
 	if !x.Goods.NameSurvives(x.wanted) {
@@ -359,21 +364,6 @@ func (x *itemFix) warnOfRestatement(lot *Lot, look string) {
 		return
 	}
 	x.warnIfLasting(lot, change, look)
-}
-
-// dropNamesOfNewGems has the book forget the shop's names of gems if the fix adds a gem that the ledger calls "other".
-// That gem would otherwise take the name of an earlier one.
-func (x *itemFix) dropNamesOfNewGems(values typedgoods.Values) {
-	if format.GemNamesIn(x.Goods.Details) == nil {
-		return
-	}
-	for name, value := range values.Against(typedgoods.ValuesOf(x.goods)) {
-		if stones := parse.Stones(value); strings.HasSuffix(name, "material") && len(stones) > 0 {
-			if isOther := cmp.Or(stones[0].Species, "other") == "other"; isOther && stones[0].Material == custodyv1.Material_MATERIAL_GEM {
-				x.Change().Label.Details = map[string]string{format.GemNamesKey: ""}
-			}
-		}
-	}
 }
 
 // restoreNotesOnUndo has an undo of the plan give each of its notes the value that the book has now.

@@ -56,7 +56,7 @@ func (r *run) update(ctx context.Context, rows []knownRow) error {
 			edited = append(edited, row.item.ID)
 		}
 		if row.GemNames != nil && r.Book.HasLostLine(row.item.ID) { // the list may name the stone that was replaced
-			row.GemNames = nil
+			row.GemNames = format.GemNamesIn(row.item.details).Against(row.GemNames)
 		}
 		for _, key := range []string{format.ApproximateKey, format.PlatingKaratKey} {
 			if row.Details[key] == "" && strings.Contains(row.item.details, key) { // the row no longer says so

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -176,7 +175,7 @@ func (j *job) removeFromLine(ctx context.Context, piece *goods, old Component, r
 	}
 	body.Outputs = []*custodyv1.Output{out}
 	number, err := j.nextNumber(piece.label.Stock)
-	j.loose = append(j.loose, made(step, 0, piece, business.Label{Stock: number}))
+	j.loose = append(j.loose, made(step, 0, piece, piece.labelOfLine(int(old.line), number)))
 	return all, err
 }
 

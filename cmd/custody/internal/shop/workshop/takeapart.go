@@ -68,7 +68,7 @@ func (j *job) takeApart(ctx context.Context, piece *goods, found []string) (part
 	for i := 0; i < len(piece.Bill) && err == nil; i++ {
 		var number string
 		number, err = j.nextNumber(piece.label.Stock)
-		parts = append(parts, made(step, i, piece, business.Label{Stock: number}))
+		parts = append(parts, made(step, i, piece, piece.labelOfLine(i+1, number)))
 	}
 	return parts, err
 }
@@ -94,6 +94,17 @@ func (j *job) disassemble(ctx context.Context, piece *goods, found []string) (_ 
 		j.notes = append(j.notes, "Parts that the record of "+piece.name()+" does not list get no record.")
 	}
 	return j.record(body), children, nil
+}
+
+// labelOfLine returns the label of the loose goods that a line of a piece becomes, with the shop's name for its gems.
+func (g *goods) labelOfLine(line int, number string) business.Label {
+	label := business.Label{Stock: number}
+	piece := g.line.Goods.ItemRegister
+	if name := format.GemNamesIn(g.line.Details).OfLine(piece, line); name != "" {
+		loose := &custodyv1.ItemRegister{Bill: piece.Bill[line-1 : line]}
+		label.Details = map[string]string{format.GemNamesKey: format.NameGems(loose, func(int) string { return name }).String()}
+	}
+	return label
 }
 
 func outputOfLine(line *custodyv1.BillLine, number uint32) *custodyv1.Output {

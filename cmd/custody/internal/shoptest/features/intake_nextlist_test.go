@@ -55,6 +55,19 @@ func (s store) correctsAll(list string) stockimport.ImportResult {
 	return Must(s.Intake.CommitImport(s.t.Context(), i, stockimport.ImportOptions{}))
 }
 
+func TestImportWarnsOfTheMarkOfARestatement(t *testing.T) {
+	s := newStore(t)
+	seller := &bench{s.m.Trader("Importer"), t, s.m}
+	stone := seller.enter("D-1", diamond+"mass=0.6ct origin=CA").Item
+	seller.sell(&bench{s.Shop, t, s.m}, stone)
+	Must(0, s.WriteLabel(stone, business.Label{Stock: "D-1"}))
+
+	i := s.plan(mixedHeader + "D-1,Loose stone,,,Diamond,0.60,1,Botswana,\n")
+	i.Plan.ChooseForAll(stockimport.Correction)
+	warnings := Must(s.Intake.PlanCorrections(t.Context(), i)).Warnings
+	WantText(t, strings.Join(messages(warnings, registry.GoodsRestated), " "), restatedMark)
+}
+
 func TestRowIsComparedWithTheWholePiece(t *testing.T) {
 	s := newStore(t)
 	s.imports(mixedHeader + "D-1,Loose stone,,,Diamond,0.60,1,Australia,500 USD\nD-2,Loose stone,,,Diamond,0.55,1,Canada,400 USD\n" +

@@ -75,17 +75,34 @@ func TestGemNames(t *testing.T) {
 		t.Error("natural moissanite is accepted")
 	}
 
-	// A correction may have put another gem in its place, and the record cannot show that.
-	fix := Must(s.Registry.PlanFix(ctx, stock.Target{Item: s.item("B-1").ID}, registry.Fix{Values: typedgoods.Values{"2.material": "howlite", "2.weight": "2.5ct"}}))
-	Must(s.Commit(ctx, "", fix.Plans...))
-	WantEqual(t, "corrected", s.printedGems("B-1"), "stone")
-	s.imports(strings.Replace(list, "natural larimar 2 ct; 3", "natural howlite 2.5 ct; 3", 1))
-	WantEqual(t, "listed anew", s.printedGems("B-1"), "cubic zirconia, howlite")
+	// A fix gives a line the typed name, and the other lines keep theirs. An undo brings the old name back.
+	b := &bench{s.Shop, t, s.m}
+	fix := func(number string, values typedgoods.Values) {
+		t.Helper()
+		b.runBatch(b.planFix(s.item(number).ID, registry.Fix{Values: values}), nil)
+	}
+	fix("B-1", typedgoods.Values{"2.material": "howlite", "2.weight": "2.5ct"})
+	WantEqual(t, "fixed", s.printedGems("B-1"), "cubic zirconia, howlite")
+	WantEqual(t, "the undo", b.takeBack(), "")
+	WantEqual(t, "undone", s.printedGems("B-1"), "cubic zirconia, larimar")
+	fix("B-1", typedgoods.Values{"2.material": "howlite"})
+	WantEqual(t, "only renamed", s.printedGems("B-1"), "cubic zirconia, howlite")
+	fix("C-1", typedgoods.Values{"2.material": "", "3.material": "howlite"})
+	WantEqual(t, "after a dropped line", s.printedGems("C-1"), "howlite")
 
-	s.Do(s.Workshop.PlanReplacement(ctx, stock.Target{Item: s.item("A-1").ID}, workshop.Replacement{
-		Stone: "2", Old: workshop.Lost, Supplies: workshop.Supplies{Add: []string{"material=gem species=other nature=lab-grown stage=polished mass=1ct"}},
-	}))
-	WantEqual(t, "reworked", s.printedGems("A-1"), "stone")
+	// A removal leaves the names, and the stone that is kept has its name too.
+	s.Do(s.Workshop.PlanReplacement(ctx, stock.Target{Item: s.item("A-1").ID}, workshop.Replacement{Stone: "2", Old: workshop.Kept}))
+	WantEqual(t, "the stone that came out", gemsIn(s.item("A-1.1").Specs()), "moissanite")
+	WantEqual(t, "after a removal", gemsIn(s.item("A-1").Specs(), s.certificate(s.item("A-1").ID).Title), "moissanite")
 	s.imports(list[:strings.Index(list, "B-1")])
-	WantEqual(t, "reworked, with the old list", s.printedGems("A-1"), "stone")
+	WantEqual(t, "after a removal, with the old list", gemsIn(s.item("A-1").Specs()), "moissanite")
+
+	// A replacement may be another gem, and the record cannot show that.
+	s.Do(s.Workshop.PlanReplacement(ctx, stock.Target{Item: s.item("A-1").ID}, workshop.Replacement{
+		Stone: "2", Count: workshop.AllStones, Old: workshop.Lost,
+		Supplies: workshop.Supplies{Add: []string{"material=gem species=other nature=lab-grown stage=polished mass=1ct"}},
+	}))
+	WantEqual(t, "reworked", gemsIn(s.item("A-1").Specs()), "stone")
+	s.imports(list[:strings.Index(list, "B-1")])
+	WantEqual(t, "reworked, with the old list", gemsIn(s.item("A-1").Specs()), "stone")
 }

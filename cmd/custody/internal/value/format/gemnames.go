@@ -71,14 +71,62 @@ func GemNamesIn(details string) (n GemNames) {
 	return n
 }
 
-// of returns the name of the present gems of a nature, if they are as many as were named and all have the same name.
+// of returns the name of the present gems of a nature, if all named ones have the same name and none was added. Fewer
+// gems keep the name, since the book forgets a name once another gem may have taken its place; see Against.
 func (n GemNames) of(nature custodyv1.Nature, present GemNames) string {
 	differs := func(g gemName) bool { return g.nature != nature }
 	named := slices.DeleteFunc(slices.Clone(n), differs)
-	if len(named) != len(slices.DeleteFunc(slices.Clone(present), differs)) || len(slices.Compact(named)) != 1 {
+	if len(named) < len(slices.DeleteFunc(slices.Clone(present), differs)) || len(slices.Compact(named)) != 1 {
 		return otherSpecies
 	}
 	return cmp.Or(named[0].name, otherSpecies)
+}
+
+// Against returns the names without those for which others has another name, or none, for a gem of the same nature.
+func (n GemNames) Against(others GemNames) GemNames {
+	kept := slices.Clone(n)
+	for i, g := range kept {
+		if slices.ContainsFunc(others, func(other gemName) bool { return other.nature == g.nature && other.name != g.name }) {
+			kept[i].name = ""
+		}
+	}
+	return kept
+}
+
+// linesOf returns the goods themselves as line 0, and then their bill.
+func linesOf(g *custodyv1.ItemRegister) []*custodyv1.BillLine {
+	return append([]*custodyv1.BillLine{{Material: g.GetMaterial(), Nature: g.GetNature(), Description: g.GetDescription()}}, g.GetBill()...)
+}
+
+// NameGems names the other gems in goods. name gets the number of a bill line, or 0 for loose stones.
+func NameGems(g *custodyv1.ItemRegister, name func(line int) string) (n GemNames) {
+	for i, l := range linesOf(g) {
+		if isOtherGem(l.Material, l.Description.GetSpecies()) {
+			n = append(n, gemName{l.Nature, name(i)})
+		}
+	}
+	return n
+}
+
+// OfLine returns the name that holds for a bill line of goods, or with 0 for loose stones. It returns "" if there is none.
+func (n GemNames) OfLine(g *custodyv1.ItemRegister, line int) string {
+	lines := linesOf(g)
+	if line >= len(lines) || !isOtherGem(lines[line].Material, lines[line].Description.GetSpecies()) {
+		return ""
+	}
+	present := NameGems(g, func(int) string { return "" })
+	if name := n.of(lines[line].Nature, present); name != otherSpecies {
+		return name
+	}
+	return ""
+}
+
+// In returns the names of the gems that goods have today, one for each line.
+func (n GemNames) In(g *custodyv1.ItemRegister) GemNames {
+	if n == nil || g == nil {
+		return n
+	}
+	return NameGems(g, func(line int) string { return n.OfLine(g, line) })
 }
 
 // Goods returns the goods with names as their species. The result is for printing, and never to be signed.
@@ -86,18 +134,13 @@ func (n GemNames) Goods(g *custodyv1.ItemRegister) *custodyv1.ItemRegister {
 	if n == nil || g == nil {
 		return g
 	}
-	g = proto.CloneOf(g)
-	lines := append([]*custodyv1.BillLine{{Material: g.Material, Nature: g.Nature, Description: g.Description}}, g.Bill...)
-	var present GemNames
-	for _, l := range lines {
-		present = present.With(l.Material, l.Description.GetSpecies(), l.Nature, "")
-	}
-	for _, l := range lines {
-		if isOtherGem(l.Material, l.Description.GetSpecies()) {
-			l.Description.Species = n.of(l.Nature, present)
+	named := proto.CloneOf(g)
+	for i, l := range linesOf(named) {
+		if name := n.OfLine(g, i); name != "" {
+			l.Description.Species = name
 		}
 	}
-	return g
+	return named
 }
 
 // Summary is like Goods for a summary. It also returns the names that it gave, each once and with its nature.
