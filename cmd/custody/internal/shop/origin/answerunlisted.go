@@ -46,17 +46,14 @@ func (a *Answer) weighUnlisted(st Statement, m *Material) {
 	st.origin, _ = withoutName(st.origin, a.Supplier)
 	st.Material = m
 	effect := summary.Preview(st.body(), *m.part)
-	isListed := namesListedCountry(st.origin, *m.part)
-	if effect.Repeats {
-		return
-	}
-	if isListed {
+	switch {
+	case effect.Repeats:
+	case contradicts(effect) || namesListedCountry(st.origin, *m.part):
 		a.keepContrary(&st, m)
-	} else if addsNames := a.keepNames(&st, m); !contradicts(effect) {
-		if addsNames {
+		a.Withheld = append(a.Withheld, Withheld{m, SaysContrary, unlisted + DescribeEffect(effect)})
+	default:
+		if addsNames := a.keepNames(&st, m); addsNames {
 			a.Withheld = append(a.Withheld, Withheld{m, SaysMore, unlisted + "your book keeps the producer or refiner for screening"})
 		}
-		return
 	}
-	a.Withheld = append(a.Withheld, Withheld{m, SaysContrary, unlisted + DescribeEffect(effect)})
 }

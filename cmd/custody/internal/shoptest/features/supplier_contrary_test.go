@@ -159,7 +159,14 @@ func TestContraryAnswerThatNamesALotReachesWhatWasMadeOfIt(t *testing.T) {
 }
 
 func TestInvoiceAnswerDisputesAllGoodsOfTheInvoice(t *testing.T) {
-	b := newBench(t)
+	t.Parallel()
+	for _, country := range []string{"RU", "LS"} { // sanctions rules list only the first
+		t.Run(country, func(t *testing.T) { disputeWholeInvoice(newBench(t), country) })
+	}
+}
+
+func disputeWholeInvoice(b *bench, country string) {
+	t := b.t
 	known := b.buy("D-1", Castings, botswanaStone).Item
 	vague := b.buy("D-2", Castings, diamond+"mass=1.2ct").Item
 	other := b.buy("D-3", Castings, botswanaStone).Item
@@ -168,11 +175,13 @@ func TestInvoiceAnswerDisputesAllGoodsOfTheInvoice(t *testing.T) {
 	q := Must(b.Supplier.PlanInquiry(Must(b.Fresh().Supplier.GapsWithSold(t.Context(), Castings)), ""))
 	Must(0, b.Supplier.KeepInquiries(q))
 
-	a := b.RecordAnswer(b.PlanTable(fillIn(q.Draft, map[string]string{"diamond": "Russia"})))
+	a := b.RecordAnswer(b.PlanTable(fillIn(q.Draft, map[string]string{"diamond": country})))
 	WantEqual(t, "recorded and kept", fmt.Sprint(a.Recorded, a.Contrary), "1 1")
-	WantEqual(t, "the stone that was asked about", originsOf(b.summaryOf(vague)), "[RU]")
-	WantEqual(t, "the other stone of the invoice", b.contraryCountries(known), "[[RU]]")
+	WantEqual(t, "the stone that was asked about", originsOf(b.summaryOf(vague)), "["+country+"]")
+	WantEqual(t, "the other stone of the invoice", b.contraryCountries(known), "[["+country+"]]")
+	WantEqual(t, "its link", b.linkRefusal(known), papers.AnswerNotFiled)
 	WantEqual(t, "the stone of another invoice", b.contraryCountries(other), "[]")
+	WantEqual(t, "filed as findings", b.fileFindings().Recorded, 1)
 }
 
 func TestContraryAnswerEnds(t *testing.T) {
