@@ -93,7 +93,7 @@ func (s *Suppliers) PlanReturned(ctx context.Context, r *Returned) (*Answer, err
 	reader := &answerReader{
 		Answer: newAnswer(supplier, r.file), shop: s.shopCode(), requests: requests,
 		materials: map[records.PartPlace]*Material{}, replies: map[inquiry.Reference]*rowReply{},
-		asked: map[records.PartPlace]bool{}, invoices: map[[2]string]*rowReply{},
+		asked: map[records.PartPlace]bool{}, invoices: map[[2]string]*rowReply{}, purchases: map[askedKey]*rowReply{},
 	}
 	for _, m := range materials {
 		reader.materials[m.id()] = m
@@ -164,6 +164,7 @@ type answerReader struct {
 	spoiled   []inquiry.Row // with errors
 	asked     map[records.PartPlace]bool
 	invoices  map[[2]string]*rowReply // by the key of the number, and the material
+	purchases map[askedKey]*rowReply  // of the rows that show a purchase; nil for a row that stays open
 
 	registrations map[ledger.ItemID]*custodyv1.ItemRegister
 }
@@ -222,8 +223,10 @@ func (r *answerReader) read(row inquiry.Answered) error {
 // checkRow checks an origin against the first of rows, or against the first of that invoice's goods that is still there.
 func (r *answerReader) checkRow(o inquiry.Origin, rows []storedRow) error {
 	for _, row := range rows {
-		if m := r.materials[row.About]; m != nil && m.Name == rows[0].Material {
-			return checkFits(o, m)
+		for _, place := range row.places() {
+			if m := r.materials[place]; m != nil && m.Name == rows[0].Material {
+				return checkFits(o, m)
+			}
 		}
 	}
 	return nil
@@ -239,6 +242,9 @@ func (asked storedRow) fits(row inquiry.Row) bool {
 // The supplier goes by its own number and by the quantity, so both must still be those of the goods.
 func (r *answerReader) checkDescribes(asked storedRow, row inquiry.Row) error {
 	const advice = "a column may have been sorted without the others, or your record was changed since; ask again"
+	if p := asked.Purchase; p != nil && row.Quantity != "" && row.Quantity != p.Quantity {
+		return fmt.Errorf("the row is about %.40q, and was sent with %q; %s", row.Quantity, p.Quantity, advice)
+	}
 	m := r.materials[asked.About]
 	if m == nil || m.Name != asked.Material { // compare counts it as gone
 		return nil
@@ -247,7 +253,7 @@ func (r *answerReader) checkDescribes(asked storedRow, row inquiry.Row) error {
 		return fmt.Errorf("the row has the supplier's number %.40q, and your book has %.40q; %s", row.SupplierStock, m.SupplierStock, advice)
 	}
 	registered := r.registrations[asked.About.Item]
-	if row.Quantity == m.Quantity || registered == nil {
+	if asked.Purchase != nil || row.Quantity == m.Quantity || registered == nil {
 		return nil
 	}
 	// The goods may have been sized or divided since the request, so the quantity as delivered counts too.
@@ -293,20 +299,25 @@ func (r *answerReader) spread(standing StandingAnswer, file [sha256.Size]byte) {
 				r.invoices[[2]string{parse.Key(asked.Invoice), asked.Material}] = reply
 				continue
 			}
-			r.asked[asked.About] = true
-			if reply = r.effective(asked, reply, invoice); reply == nil {
-				continue
+			reply = r.effective(asked, reply, invoice)
+			if asked.Purchase != nil {
+				r.purchases[askedKey{asked.Purchase.Item, asked.Material}] = reply
 			}
-			if before := stated[asked.About]; before == nil {
-				stated[asked.About] = &Statement{
-					id: asked.About, name: asked.Material, stock: asked.Stock, size: r.requests[id].Size, origin: reply.origin, file: file,
+			for _, place := range asked.places() {
+				r.asked[place] = true
+				switch before := stated[place]; {
+				case reply == nil:
+				case before == nil:
+					stated[place] = &Statement{
+						id: place, name: asked.Material, stock: asked.Stock, size: r.requests[id].Size, origin: reply.origin, file: file,
+					}
+					r.statements = append(r.statements, stated[place])
+				case before.origin.String() != reply.origin.String():
+					r.Errors = append(r.Errors, RowError{
+						reply.line, asked.Stock + ", " + asked.Material + " is answered twice, in different ways",
+					})
+					r.statements = slices.DeleteFunc(r.statements, func(st *Statement) bool { return st == before })
 				}
-				r.statements = append(r.statements, stated[asked.About])
-			} else if before.origin.String() != reply.origin.String() {
-				r.Errors = append(r.Errors, RowError{
-					reply.line, asked.Stock + ", " + asked.Material + " is answered twice, in different ways",
-				})
-				r.statements = slices.DeleteFunc(r.statements, func(st *Statement) bool { return st == before })
 			}
 		}
 	}

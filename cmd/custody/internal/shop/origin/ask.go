@@ -62,6 +62,22 @@ type storedRow struct {
 	Invoice  string            `json:"invoice,omitzero"`
 	Stock    string            `json:"stock,omitzero"`
 	Sale     SaleID            `json:"sale,omitzero"` // only in a request that was mailed
+	// Purchase is set if the row shows a purchase as it was delivered, in place of the goods that came of it.
+	Purchase *storedPurchase `json:"purchase,omitzero"`
+}
+
+type storedPurchase struct {
+	Item     ledger.ItemID       `json:"item"`
+	Quantity string              `json:"quantity"`        // as the row gives it
+	Others   []records.PartPlace `json:"others,omitzero"` // the materials that the row stands for, besides About
+}
+
+// places returns the materials that an answer in the row counts for.
+func (r storedRow) places() []records.PartPlace {
+	if r.Purchase == nil {
+		return []records.PartPlace{r.About}
+	}
+	return append([]records.PartPlace{r.About}, r.Purchase.Others...)
 }
 
 type supplierEmail struct {
@@ -107,8 +123,15 @@ func (s *Suppliers) PlanInquiry(g *SupplierGaps, email string) (*Inquiry, error)
 	}
 	request := inquiry.Request{Shop: words.OneLine(own.Name), Supplier: g.Supplier}
 	q.stored = storedRequest{Supplier: g.Supplier}
-	gaps := s.oncePerPurchase(g.Gaps)
-	q.Items = CountItems(gaps)
+	gaps, err := s.hideWork(s.oncePerPurchase(g.Gaps))
+	if err != nil {
+		return nil, err
+	}
+	items := map[ledger.ItemID]bool{}
+	for _, m := range gaps {
+		items[m.Item] = true
+	}
+	q.Items = len(items)
 	request.Rows, q.stored.Rows = requestRows(gaps)
 	q.id = q.stored.id()
 	for i := range request.Rows {
@@ -181,13 +204,13 @@ func (s *Suppliers) oncePerPurchase(gaps []*Material) []*Material {
 }
 
 // requestRows puts before the gaps of each invoice and material a row that answers for them all.
-func requestRows(gaps []*Material) (rows []inquiry.Row, stored []storedRow) {
-	order := func(a, b *Material) int {
+func requestRows(gaps []askedGap) (rows []inquiry.Row, stored []storedRow) {
+	order := func(a, b askedGap) int {
 		return cmp.Or(strings.Compare(parse.Key(a.Invoice), parse.Key(b.Invoice)), strings.Compare(a.Name, b.Name))
 	}
 	for gaps = slices.SortedStableFunc(slices.Values(gaps), order); len(gaps) > 0; {
 		first := gaps[0]
-		count := slices.IndexFunc(gaps, func(m *Material) bool { return order(first, m) != 0 })
+		count := slices.IndexFunc(gaps, func(m askedGap) bool { return order(first, m) != 0 })
 		if count < 0 {
 			count = len(gaps)
 		}
@@ -202,7 +225,7 @@ func requestRows(gaps []*Material) (rows []inquiry.Row, stored []storedRow) {
 				Invoice: m.Invoice, Date: m.Day, SupplierStock: m.SupplierStock, Stock: m.Stock,
 				Goods: m.askedGoods(), Material: m.Name, Quantity: m.Quantity,
 			})
-			stored = append(stored, storedRow{About: m.id(), Material: m.Name, Invoice: m.Invoice, Stock: m.Stock})
+			stored = append(stored, storedRow{About: m.about, Material: m.Name, Invoice: m.Invoice, Stock: m.Stock, Purchase: m.purchase})
 		}
 		gaps = gaps[count:]
 	}

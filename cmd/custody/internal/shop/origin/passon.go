@@ -192,9 +192,11 @@ func (s *Suppliers) askedMaterials() (map[askedKey]bool, error) {
 	all := map[askedKey]bool{}
 	for _, r := range requests {
 		for _, row := range r.Rows {
-			all[askedKey{row.About.Item, row.Material}] = true
-			for _, split := range splits.Of(row.About.Item) {
-				all[askedKey{split.From, row.Material}] = true
+			for _, place := range row.places() {
+				all[askedKey{place.Item, row.Material}] = true
+				for _, split := range splits.Of(place.Item) {
+					all[askedKey{split.From, row.Material}] = true
+				}
 			}
 		}
 	}
@@ -391,10 +393,7 @@ func (s *Suppliers) asDelivered(row *book.Row, p sourcePart) *Material {
 		m.Part = p.About.Item
 	}
 	if r := row.View.GetRegistration(); r != nil && s.core.IsMe(row.View.RegisteredBy) {
-		matter := rules.Registered(row.ID, r)
-		if line := int(p.About.Line); line > 0 && line <= len(matter.Bill) {
-			matter = matter.Bill[line-1]
-		}
+		matter := deliveredMatter(rules.Registered(row.ID, r), p.About.Line, p.Material)
 		m.goods, m.Quantity = cmp.Or(words.OneLine(row.Name), format.Name(r)), quantityOf(matter)
 	}
 	return m

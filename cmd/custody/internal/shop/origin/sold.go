@@ -234,8 +234,8 @@ func (a *Answer) countSold() {
 	a.screened = len(sold) - a.Sold
 }
 
-// coverGone gives each gone material the reply on its lot, or else on its invoice. Replies on goods that it stands for,
-// and that the business no longer has, are then dropped.
+// coverGone gives each gone material the reply on its lot, its purchase or else its invoice. Replies on goods that it
+// stands for, and that the business no longer has, are then dropped.
 func (r *answerReader) coverGone(materials []*Material, file [sha256.Size]byte) {
 	stated, own := map[records.PartPlace]*Statement{}, map[records.PartPlace]bool{}
 	for _, st := range r.statements {
@@ -258,12 +258,16 @@ func (r *answerReader) coverGone(materials []*Material, file [sha256.Size]byte) 
 			}
 		}
 		reply := r.invoices[[2]string{parse.Key(m.Invoice), m.Name}]
+		ofPurchase, isPurchaseAsked := r.purchases[askedKey{m.purchased, m.Name}]
+		wasAsked = wasAsked || isPurchaseAsked
 		st := &Statement{id: m.id(), name: m.Name, stock: m.Stock, file: file}
 		switch {
 		case stated[m.id()] != nil:
 			st = nil
 		case len(ofLot) > 0:
 			st.origin = ofLot[0].origin
+		case ofPurchase != nil:
+			st.origin = ofPurchase.origin
 		case reply != nil && !reply.bad && !wasAsked && m.Invoice != "":
 			st.origin = reply.origin
 		default:

@@ -153,7 +153,10 @@ func (s *Suppliers) ReadReplied(rows []inquiry.Answered) (*Replied, error) {
 		if r.Supplier = cmp.Or(r.Supplier, request.Supplier); !equalNames(r.Supplier, request.Supplier) || asked.Stock == "" || !asked.fits(row.Row) {
 			continue
 		}
-		if states[asked.About] = row.State; row.State == inquiry.StateNoSale {
+		for _, place := range asked.places() {
+			states[place] = row.State
+		}
+		if row.State == inquiry.StateNoSale {
 			r.NoSale = words.AppendOnce(r.NoSale, asked.Stock)
 		} else if p, ok := purchases[asked.About.Item]; ok && row.SoldAs != "" {
 			r.Sold[p.Item] = row.Row

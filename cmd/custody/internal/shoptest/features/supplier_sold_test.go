@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
@@ -221,6 +222,47 @@ func TestAskAboutALotThatIsAllSold(t *testing.T) {
 	WantEqual(t, "origin", originsOf(shop.summaryOf(lot)), "[CA]")
 	_, err := maker.Supplier.GapsWithSold(t.Context(), Castings)
 	WantEqual(t, "afterward", fault.CodeOf(err), origin.NoGaps)
+}
+
+func TestRequestHidesWhatWasMadeOfThePurchases(t *testing.T) {
+	t.Parallel()
+	for name, withSold := range map[string]bool{"stock": false, "with sold goods": true} {
+		t.Run(name, func(t *testing.T) {
+			b := newBench(t)
+			b.Do(b.Workshop.PlanTransform(t.Context(), workshop.Transformation{
+				Process: custodyv1.Process_PROCESS_CUT, Items: []ledger.ItemID{b.buy("D-1", Castings, diamond+"mass=1ct").Item},
+				Out: []string{"mass=0.5ct", "mass=0.3ct"}, Label: business.Label{Stock: "CUT-1"},
+			}))
+			b.buy("D-2", Castings, diamond+"mass=2ct")
+			b.buy("LOT", Castings, unknownLot)
+			b.enter("RING", "form=piece", shank)
+			b.do(b.Workshop.PlanAddition(t.Context(), b.item("RING"), b.pick("D-2", "LOT=10")))
+
+			gaps := Must(b.Fresh().Supplier.GapsOf(Castings))
+			if withSold {
+				gaps = Must(b.Supplier.GapsWithSold(t.Context(), Castings))
+			}
+			q := Must(b.Supplier.PlanInquiry(gaps, ""))
+			Must(0, b.Supplier.KeepInquiries(q))
+			table := fillIn(q.Draft, map[string]string{"diamond": "Namibia"}) // each purchase's own row overrides this
+			var rows []string
+			for n, row := range table[1:] {
+				if number := row[slices.Index(table[0], "Our number")]; number != "" {
+					rows = append(rows, number+"|"+row[slices.Index(table[0], "Goods")]+"|"+row[slices.Index(table[0], "Quantity")])
+					table.Set(n+1, "Country of mining", "Canada")
+				}
+			}
+			WantEqual(t, "rows", strings.Join(rows, "; "),
+				"D-1|diamond 1.00 ct|1 ct; D-2|diamond 2.00 ct|2 ct; LOT|200 diamonds 20.00 ct|200 stones, 20 ct")
+			WantEqual(t, "items", q.Items, 3)
+
+			a := b.RecordAnswer(b.PlanTable(table))
+			WantEqual(t, "open, withheld and gone", fmt.Sprint(a.Open, len(a.Withheld), a.Gone), "0 0 0")
+			WantEqual(t, "a cut stone", originsOf(b.summaryOf(b.item("CUT-2").Item)), "[CA]")
+			_, err := b.Fresh().Supplier.GapsWithSold(t.Context(), Castings)
+			WantEqual(t, "afterward", fault.CodeOf(err), origin.NoGaps)
+		})
+	}
 }
 
 func TestCorrectionSaysWhoIsTold(t *testing.T) {

@@ -1,0 +1,100 @@
+package origin
+
+import (
+	"slices"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/rules"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+)
+
+// A supplier must not see what the business made of its goods, and would not recognize those goods anyway. A request
+// therefore shows the purchase in their place.
+
+// askedGap is one row of a request.
+type askedGap struct {
+	*Material // as the supplier sees it
+	about     records.PartPlace
+	purchase  *storedPurchase // nil if the goods are as they were bought
+}
+
+// isWorked reports whether the material was cut, melted, taken out of a piece or set in one since its purchase.
+func (m *Material) isWorked() bool {
+	isLoosePart := m.Part == ledger.ItemID{} && m.isSplitOffPurchase()
+	return m.Item != m.purchased && !isLoosePart
+}
+
+// hideWork returns the rows for some gaps. If any of a purchase's material was worked on, one row describes that
+// material as it was delivered, and stands for all of its gaps.
+func (s *Suppliers) hideWork(gaps []*Material) (asked []askedGap, _ error) {
+	byPurchase := map[askedKey][]*Material{}
+	isWorked := map[askedKey]bool{}
+	var items []ledger.ItemID
+	for _, m := range gaps {
+		key := askedKey{m.purchased, m.Name}
+		byPurchase[key] = append(byPurchase[key], m)
+		if m.isWorked() {
+			isWorked[key] = true
+			items = append(items, m.purchased)
+		}
+	}
+	rows, err := s.book.RowsByID(items)
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range gaps {
+		switch key := (askedKey{m.purchased, m.Name}); {
+		case !isWorked[key]:
+			asked = append(asked, askedGap{Material: m, about: m.id()})
+		case m == byPurchase[key][0]:
+			asked = append(asked, s.askAboutPurchase(rows[m.purchased], byPurchase[key]))
+		}
+	}
+	// The order of the made goods' stock numbers would tell which purchases went into one piece.
+	slices.SortStableFunc(asked, func(a, b askedGap) int { return slices.Compare(a.order, b.order) })
+	return asked, nil
+}
+
+// askAboutPurchase returns the one row for the gaps of a purchase's material. row is nil if the book lacks the
+// purchased item.
+func (s *Suppliers) askAboutPurchase(row *book.Row, gaps []*Material) askedGap {
+	first := gaps[0]
+	shown := &Material{Item: first.purchased, Stock: s.core.ShortID(first.purchased), Name: first.Name, goods: first.Name}
+	if row != nil {
+		shown = s.asDelivered(row, sourcePart{About: records.PartPlace{Item: row.ID}, Material: first.Name})
+	}
+	if len(gaps) == 1 && first.Part == first.purchased { // it was set as a whole, so its quantity is unchanged
+		shown.Quantity = first.Quantity
+	}
+	shown.Invoice, shown.Day, shown.SupplierStock = first.Invoice, first.Day, first.SupplierStock
+	if row != nil && row.Goods.GetForm() != custodyv1.Form_FORM_PIECE {
+		shown.purchased = row.ID // so that askedGoods marks loose stones
+	}
+
+	purchase := &storedPurchase{Item: first.purchased, Quantity: shown.Quantity}
+	for _, m := range gaps[1:] {
+		purchase.Others = append(purchase.Others, m.id())
+	}
+	return askedGap{Material: shown, about: first.id(), purchase: purchase}
+}
+
+// deliveredMatter returns one line of a registered piece. Line 0 stands for all of a material in the goods.
+func deliveredMatter(whole rules.Matter, line uint32, material string) rules.Matter {
+	if len(whole.Bill) == 0 {
+		return whole
+	}
+	if line > 0 && int(line) <= len(whole.Bill) {
+		return whole.Bill[line-1]
+	}
+	var sum rules.Matter
+	for _, matter := range whole.Bill {
+		if SameStuff(AskedName(matter), material) {
+			sum.Material = matter.Material
+			sum.Count += matter.Count
+			sum.Mass += matter.Mass
+		}
+	}
+	return sum
+}
