@@ -86,7 +86,7 @@ func ReadMembers(content []byte, encoding string) ([]Member, error) {
 			return nil, fmt.Errorf("line %d: %w", row.Line, err)
 		}
 		if members = append(members, member); len(members) > tableMembersMax {
-			return nil, fmt.Errorf("the list has more than %d members; split it", tableMembersMax)
+			return nil, fault.New(fault.Invalid, "", "the list has more than %d members; split it", tableMembersMax)
 		}
 	}
 	if len(members) == 0 {

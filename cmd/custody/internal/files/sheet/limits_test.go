@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
@@ -114,7 +115,8 @@ func TestTextHasTheRowLimitOfAWorkbook(t *testing.T) {
 	for _, end := range []string{"\n", "\r", "\r\n\r\n"} {
 		for extra, isRefused := range []bool{false, true} {
 			_, err := Read([]byte(strings.Repeat("a,1"+end, rowsMax+extra)), Format{}, func(string) bool { return false })
-			if (err != nil) != isRefused || isRefused && !strings.Contains(err.Error(), "more than 250000 rows") {
+			namesLimit := fault.CodeOf(err) == fault.Invalid && strings.Contains(err.Error(), "more than 250000 rows")
+			if (err != nil) != isRefused || namesLimit != isRefused {
 				t.Errorf("%d rows that end with %q: %v", rowsMax+extra, end, err)
 			}
 		}

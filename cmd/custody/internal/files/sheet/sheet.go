@@ -8,6 +8,8 @@ import (
 	"iter"
 	"strings"
 	"unicode"
+
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
 // Format is how a table is saved.
@@ -76,8 +78,13 @@ const outlookStream = "_\x00_\x00s\x00u\x00b\x00s\x00t\x00g\x00"
 var errOutlook = errors.New("this is an Outlook message (.msg); open it, save its attachment, and use that file")
 
 // Read finds the sheets of a file, whose content must not change afterward. If format has no separator, Read chooses
-// the separator under which most cells of one row are known headers.
+// the separator under which most cells of one row are known headers. Every error has the code fault.Invalid.
 func Read(content []byte, format Format, known func(header string) bool) ([]*Sheet, error) {
+	sheets, err := read(content, format, known)
+	return sheets, fault.At("", err)
+}
+
+func read(content []byte, format Format, known func(header string) bool) ([]*Sheet, error) {
 	if err := checkIsTable(content); err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/propose"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 )
 
 // settleMapping gives the tables their Mapping. A column that the answers leave out gets its proposed use.
@@ -109,7 +110,7 @@ func (l *List) Propose() (*dialog.Mapping, []*dialog.Question, error) {
 	}
 	headers, count := l.numberColumns()
 	if count > dialog.ColumnsMax {
-		return nil, nil, fmt.Errorf("%s has more than %d columns; delete those that you do not need", l.Name, dialog.ColumnsMax)
+		return nil, nil, fault.New(fault.Invalid, "", "%s has more than %d columns; delete those that you do not need", l.Name, dialog.ColumnsMax)
 	}
 	m := &dialog.Mapping{Headers: headers, Names: l.headerNames(), Rows: dialog.Mixed, Columns: l.proposed}
 
