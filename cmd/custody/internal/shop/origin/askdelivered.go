@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -78,6 +79,17 @@ func (s *Suppliers) askAboutPurchase(row *book.Row, gaps []*Material) askedGap {
 		purchase.Others = append(purchase.Others, m.id())
 	}
 	return askedGap{Material: shown, about: first.id(), purchase: purchase}
+}
+
+// nameWithoutAdditions describes an item. A piece that the business registered, and to which parts were added since,
+// is described as registered.
+func (s *Suppliers) nameWithoutAdditions(row *book.Row) string {
+	registered, today := row.View.GetRegistration(), row.View.GetMatter()
+	hasAdditions := len(today.GetChildren()) > 0 || len(row.Goods.GetBill()) > len(registered.GetBill())
+	if hasAdditions && registered != nil && s.core.IsMe(row.View.RegisteredBy) {
+		return format.Name(registered)
+	}
+	return format.Name(row.Goods)
 }
 
 // deliveredMatter returns one line of a registered piece. Line 0 stands for all of a material in the goods.

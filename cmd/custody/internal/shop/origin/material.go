@@ -217,7 +217,7 @@ func (l *materialLister) load(rows []*book.Row, withPurchases bool) error {
 func (l *materialLister) add(all []*Material, line *book.Row, recorded *records.Summary) []*Material {
 	label := l.core.RowLabel(line)
 	order := stock.NumberKey(line)
-	goods := cmp.Or(words.OneLine(line.Name), format.Name(line.Goods))
+	goods := cmp.Or(words.OneLine(line.Name), l.nameWithoutAdditions(line))
 	concerns := recorded.Concerns.With(line.Cached.Concerns.Filter(summary.Concern.Private)...).With(l.noted[line.ID]...).Adverse()
 	worded := telling.Concerns(concerns)
 	found := stock.NewSummary(recorded, concerns.Filter(func(c summary.Concern) bool { return c.Code == summary.CorrectedInBook }))

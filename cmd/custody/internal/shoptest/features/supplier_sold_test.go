@@ -235,7 +235,7 @@ func TestRequestHidesWhatWasMadeOfThePurchases(t *testing.T) {
 			}))
 			b.buy("D-2", Castings, diamond+"mass=2ct")
 			b.buy("LOT", Castings, unknownLot)
-			b.enter("RING", "form=piece", shank)
+			b.buy("RING", Castings, "form=piece", "gold 18k 4g")
 			b.do(b.Workshop.PlanAddition(t.Context(), b.item("RING"), b.pick("D-2", "LOT=10")))
 
 			gaps := Must(b.Fresh().Supplier.GapsOf(Castings))
@@ -253,8 +253,8 @@ func TestRequestHidesWhatWasMadeOfThePurchases(t *testing.T) {
 				}
 			}
 			WantEqual(t, "rows", strings.Join(rows, "; "),
-				"D-1|diamond 1.00 ct|1 ct; D-2|diamond 2.00 ct|2 ct; LOT|200 diamonds 20.00 ct|200 stones, 20 ct")
-			WantEqual(t, "items", q.Items, 3)
+				"D-1|diamond 1.00 ct|1 ct; D-2|diamond 2.00 ct|2 ct; LOT|200 diamonds 20.00 ct|200 stones, 20 ct; RING|piece of 4.00 g|4 g")
+			WantEqual(t, "items", q.Items, 4)
 
 			a := b.RecordAnswer(b.PlanTable(table))
 			WantEqual(t, "open, withheld and gone", fmt.Sprint(a.Open, len(a.Withheld), a.Gone), "0 0 0")
