@@ -235,7 +235,7 @@ func (c *Action) confirm(a *App, b *planning.Batch) error {
 
 // warningText adds the next step to a routine warning. That of any other is for when it stops the command.
 func warningText(w business.Warning) string {
-	if w.Routine || w.Code == workshop.LinesLost || w.Code == screening.GoodsFlagged {
+	if w.Routine || slices.Contains([]fault.Code{workshop.LinesLost, screening.GoodsFlagged, stock.GoodsListed}, w.Code) {
 		return Advised([]business.Warning{w})[0]
 	}
 	return w.Message
@@ -266,7 +266,7 @@ func confirmByAsking(a *App, d planning.Decision) error {
 // stopScripts are the warnings that need --yes even where other warnings let a script go on.
 var stopScripts = []fault.Code{
 	typedgoods.GrownReport, workshop.LinesLost, registry.UnlikelyWeight, business.SoldBefore, registry.DeliveredBefore, holding.Further,
-	screening.GoodsFlagged,
+	screening.GoodsFlagged, stock.GoodsListed,
 }
 
 func (c *Action) confirmUnasked(a *App, d planning.Decision) error {

@@ -41,7 +41,8 @@ sent as part of a parcel becomes an item of its own, all of that part unless
 If you have chosen rules or loaded a list with 'custody sanctions', the goods are
 screened first. A terminal asks before it receives goods that are not clear. A script
 needs --yes for flagged goods, and gets a warning about undetermined ones.
-'custody screen --incoming' only looks.`,
+'custody screen --incoming' only looks. If you have chosen no rules, a script needs
+--yes for goods that the rules of your country flag.`,
 		Example: "  custody receive 1 --stock AL-104",
 		RunE:    func(cmd *cobra.Command, args []string) error { return receive(a, cmd, args, &flags) },
 	}

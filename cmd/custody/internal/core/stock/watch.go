@@ -102,6 +102,12 @@ func (w Watch) Goods(goods *summary.Summary) string {
 		strings.ToUpper(r.Verdict.String()), w.title, strings.Join(r.Texts, "; "), r.Rule, strings.TrimSpace(r.Because))
 }
 
+// Flags reports whether the sentence of Summary says that goods are flagged, and not only undetermined.
+func (w Watch) Flags(s *Summary) bool {
+	r := w.screener.Stated(s.stated, uint64(w.service.Now().UnixMilli()))
+	return r != nil && r.Verdict == screen.Flagged
+}
+
 // Mentions reports whether Registration may have a sentence for any goods that state these countries and names.
 func (w Watch) Mentions(s typedgoods.Stated) bool {
 	return w.screener.Mentions(slices.Collect(maps.Keys(s.Countries)), slices.Collect(maps.Keys(s.Names)))

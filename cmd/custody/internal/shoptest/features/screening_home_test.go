@@ -18,6 +18,10 @@ func warnsOfListed(warnings []business.Warning) bool {
 	return slices.ContainsFunc(warnings, func(w business.Warning) bool { return w.Code == stock.GoodsListed && w.Routine })
 }
 
+func stopsAtListed(warnings []business.Warning) bool {
+	return slices.ContainsFunc(warnings, func(w business.Warning) bool { return w.Code == stock.GoodsListed && !w.Routine })
+}
+
 func TestHomeRulesWarnOfTrades(t *testing.T) {
 	t.Parallel()
 	m := NewMarket(t)
@@ -44,9 +48,9 @@ func TestHomeRulesWarnOfTrades(t *testing.T) {
 		shown := Must(seller.Receiving.ListedGoods(seller.SyncedShipment(id)))
 		WantEqual(t, "showing what was sent of "+c.goods, warnsOfListed(shown), c.listed)
 		waiting := Must(buyer.Fresh().Receiving.Incoming(t.Context(), id))
-		WantEqual(t, "showing what waits of "+c.goods, warnsOfListed(waiting.Warnings), c.listed)
+		WantEqual(t, "showing what waits of "+c.goods, stopsAtListed(waiting.Warnings), c.listed)
 		answer := Must(buyer.Fresh().Receiving.PlanAnswer(t.Context(), shipping.ShipmentAnswer{Shipment: id, All: true}))
-		WantEqual(t, "accepting "+c.goods, warnsOfListed(answer.Warnings), c.listed)
+		WantEqual(t, "accepting "+c.goods, stopsAtListed(answer.Warnings), c.listed)
 		buyer.CarryOut(answer, nil)
 		sale := Must(buyer.Fresh().Retail.PlanSale(t.Context(), item, Order))
 		WantEqual(t, "selling "+c.goods, warnsOfListed(sale.Warnings), c.listed)
