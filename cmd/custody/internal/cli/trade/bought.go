@@ -1,6 +1,7 @@
 package trade
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -27,6 +28,10 @@ func Bought(a *cli.App) *cobra.Command {
 		Long: `Note from whom you bought goods, for many items at once. Name the items, or choose
 them by the supplier or invoice that they have now. What you leave out stays as it is.
 
+--of-supplier with --supplier renames a supplier, or merges it into another: its
+requests, answers and e-mail address follow. They do not follow goods that you choose
+by name or by invoice.
+
 Names, invoices and files stay in your private book. Nothing is signed or sent.`,
 		Example: `  custody bought R-1 R-2 --supplier "Example Castings" --invoice 4411 --date 2026-03-02
   custody bought --of-invoice 4411 --file invoice.pdf`,
@@ -37,6 +42,7 @@ Names, invoices and files stay in your private book. Nothing is signed or sent.`
 			items, err := itemsNamed(a, args)
 			if len(args) == 0 {
 				items, err = s.Purchases.BoughtFrom(supplier, invoice)
+				flags.Renames = invoice == ""
 			}
 			if err != nil {
 				return err
@@ -44,7 +50,7 @@ Names, invoices and files stay in your private book. Nothing is signed or sent.`
 			if err := flags.read(); err != nil {
 				return err
 			}
-			done, err := flags.save(s, items)
+			done, notes, err := flags.save(s, items)
 			if err != nil {
 				return err
 			}
@@ -52,7 +58,7 @@ Names, invoices and files stay in your private book. Nothing is signed or sent.`
 			if err != nil {
 				return err
 			}
-			result := boughtResult{Done: done, Items: items}
+			result := boughtResult{Done: done, Items: items, Notes: notes}
 			for _, w := range lookalikes {
 				result.Notes = append(result.Notes, w.Message)
 			}
@@ -90,19 +96,28 @@ func (f *boughtFlags) read() error {
 	return nil
 }
 
-// save notes the purchase, and returns the sentence that says so.
-func (f *boughtFlags) save(s *shop.Service, items []ledger.ItemID) (string, error) {
-	affected, err := s.Purchases.Affected(items, f.Bought)
-	if err != nil {
-		return "", err
+const hintEarlierAnswer = "'custody undo --answers' lists whole answers. For one item, find the event with " +
+	"'custody history ITEM -o json', and run 'custody attest withdraw ITEM EVENT --reason mistake'."
+
+// save notes the purchase, and returns the sentence that says so, and notes on answers of earlier suppliers.
+func (f *boughtFlags) save(s *shop.Service, items []ledger.ItemID) (done string, notes []string, _ error) {
+	affected, affectedErr := s.Purchases.Affected(items, f.Bought)
+	warnings, err := s.Purchases.Overwritten(affected, f.Bought)
+	if err := cmp.Or(affectedErr, err); err != nil {
+		return "", nil, err
+	}
+	for _, w := range warnings {
+		if w.Code == origin.EarlierAnswer {
+			notes = append(notes, w.Message+" "+hintEarlierAnswer)
+		}
 	}
 	files := ""
 	if len(f.Files) > 0 {
 		files = telling.Count(len(f.Files), "file")
 	}
 	what := words.Join(", ", words.After("from ", f.Supplier), words.After("invoice ", f.Invoice), f.Day, files)
-	done := fmt.Sprintf("Noted in your private book for %s: %s.", telling.Count(len(affected), "item"), words.OneLine(what))
-	return done, s.Purchases.SetBought(items, f.Bought)
+	done = fmt.Sprintf("Noted in your private book for %s: %s.", telling.Count(len(affected), "item"), words.OneLine(what))
+	return done, notes, s.Purchases.SetBought(items, f.Bought)
 }
 
 func readFile(path string) (book.File, error) {

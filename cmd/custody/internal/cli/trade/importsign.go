@@ -74,11 +74,14 @@ func (i *listImport) notePurchase(ctx context.Context, s *shop.Service, imported
 		for _, l := range imported {
 			items = append(items, l.item)
 		}
-		done, err := i.flags.bought.save(s, items)
+		done, notes, err := i.flags.bought.save(s, items)
 		if err != nil {
 			return err
 		}
 		i.say(done)
+		for _, note := range notes {
+			i.say(note)
+		}
 	}
 	proposals, err := s.Supplier.Proposals()
 	i.show(func(w io.Writer) { fmt.Fprint(w, proposalsText(proposals)) })

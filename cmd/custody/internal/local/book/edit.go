@@ -41,6 +41,8 @@ func (e Edit) Restored() string {
 		return "without the file"
 	case e.Kind == corrected.Kind():
 		return "without this correction (whoever has bought the goods keeps it, so tell them)"
+	case e.Kind == StandingAnswer.Kind() && e.Now == "":
+		return "with the earlier standing answer"
 	case e.Kind == StandingAnswer.Kind():
 		return "without this standing answer"
 	case name == "" || e.Was == e.Now:

@@ -250,6 +250,8 @@ const (
 	SupplierRequest FeatureNote[RequestID] = "supplier request" // origin.storedRequest
 	// SupplierReplied is the time of a supplier's last answer, in Unix milliseconds.
 	SupplierReplied NoteKind[SupplierKey, string] = "supplier replied"
+	// FormerSuppliers has the keys of the suppliers that were renamed to this one, or merged into it.
+	FormerSuppliers NoteKind[SupplierKey, []string] = "former suppliers"
 	// SupplierState is the inquiry.State that the supplier's program has reported for a material.
 	SupplierState NoteKind[ItemAndLine, string] = "supplier state"
 	// SupplierSaid is the reason why an answer left a material's origin open.

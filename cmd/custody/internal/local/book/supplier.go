@@ -61,6 +61,9 @@ func (b *Book) supplierMentions(wanted []string) (found []Mention, err error) {
 	return found, err
 }
 
+// OwnRecordsIssuer is the issuer of the documents that a business restates when it joins a ledger.
+const OwnRecordsIssuer = "Own records before joining"
+
 // What a supplier's answer can say in place of an origin.
 const (
 	SaidUnknown  = "does not know"

@@ -91,6 +91,8 @@ type Purchase struct {
 	Member   bool   `json:"member,omitempty"` // the supplier is on the ledger
 	// SaidUnknown says that the supplier replied that it does not know an origin. Such a reply is not on the ledger.
 	SaidUnknown bool `json:"said_unknown,omitempty"`
+	// AnsweredByOther says that the answer on record about the material is not this supplier's.
+	AnsweredByOther bool `json:"answered_by_other,omitempty"`
 }
 
 const standInPrefix = "Supplier "

@@ -186,6 +186,9 @@ func (m *Material) ownerLines() (lines []string) {
 		if !p.Member {
 			from += ", outside the ledger"
 		}
+		if p.AnsweredByOther {
+			from += "; the answer on this material is another supplier's" + ownMark
+		}
 		lines = append(lines, from)
 	}
 	if m.MoreLots > 0 {

@@ -138,13 +138,15 @@ func (s *Supplier) count(m *Material, from Purchase) {
 	case m.Unknown():
 		s.Unknown++
 		s.saidUnknown = s.saidUnknown || from.SaidUnknown
-	case m.supplied:
+	case m.supplied && !from.AnsweredByOther:
 		s.Answered++
 	default:
 		return
 	}
 	s.Materials++
-	s.replied = s.replied || m.Answered || m.hasContraryReply
+	if !from.AnsweredByOther {
+		s.replied = s.replied || m.Answered || m.hasContraryReply
+	}
 }
 
 func (s *Supplier) conclude() {

@@ -23,6 +23,8 @@ type Bought struct {
 	Supplier, Invoice string
 	Day               string // 2027-01-31
 	Files             []book.File
+	// Renames says that the items are all purchases from one supplier, and that Supplier is the same business.
+	Renames bool
 	// Action is the one that the edit is a part of; nil for one of its own.
 	Action *book.Action
 }
@@ -30,6 +32,11 @@ type Bought struct {
 // IsZero reports whether it would change nothing.
 func (b Bought) IsZero() bool {
 	return words.OneLine(b.Supplier+b.Invoice+b.Day) == "" && len(b.Files) == 0
+}
+
+// replaces reports whether it would put another name in the place of a supplier's.
+func (b Bought) replaces(supplier string) bool {
+	return supplier != "" && b.Supplier != "" && !equalNames(supplier, b.Supplier)
 }
 
 // CheckBought returns the error that SetBought would give for the values, whatever the items.
@@ -83,13 +90,13 @@ func (s *Purchases) SetBought(items []ledger.ItemID, b Bought) error {
 		_, b.Action = s.core.Planner.BeginAction(context.Background(), book.EditAction, "")
 	}
 	edited := slices.Clone(items)
-	var replaced []string
 	for _, item := range items {
 		edited = append(edited, purchases[item].Item) // a part shares the purchase of its lot
-		replaced = words.AppendOnce(replaced, purchases[item].Name)
 	}
-	merged, err := s.mergeNotes(replaced, supplier)
-	if err != nil {
+	renamed, renamedErr := s.renamed(items, purchases, b)
+	notes, notesErr := s.mergeNotes(renamed, supplier)
+	dropped, err := s.dropRemarks(moved(items, purchases, b, renamed))
+	if err := cmp.Or(renamedErr, notesErr, err); err != nil {
 		return err
 	}
 	change := func(tx *book.Tx) {
@@ -105,9 +112,8 @@ func (s *Purchases) SetBought(items []ledger.ItemID, b Bought) error {
 		}
 	}
 	return s.book.Update(func(tx *book.Tx) error {
-		if tx.LogEdits(b.Action, edited, func() { change(tx) }); merged != nil {
-			tx.LogNotes(b.Action, merged...)
-		}
+		tx.LogEdits(b.Action, edited, func() { change(tx) })
+		tx.LogNotes(b.Action, append(notes, dropped...)...)
 		return nil
 	})
 }
@@ -149,12 +155,19 @@ func (s *Purchases) Affected(items []ledger.ItemID, b Bought) (affected []ledger
 	return affected, err
 }
 
-// Overwrites is the code of the warning that an edit replaces values.
-const Overwrites fault.Code = "overwrites"
+// Codes of the warnings about an edit.
+const (
+	Overwrites    fault.Code = "overwrites"     // it replaces values
+	EarlierAnswer fault.Code = "earlier-answer" // the goods keep the answer of the supplier that it replaces
+)
 
-// Overwritten returns a warning for each supplier, invoice and date that SetBought would replace on the Affected goods.
+// Overwritten returns a warning for each supplier, invoice and date that SetBought would replace on the Affected goods,
+// and for each replaced supplier whose answer would stay on them.
 func (s *Purchases) Overwritten(items []ledger.ItemID, b Bought) (warnings []business.Warning, err error) {
 	purchases, err := s.supplierPurchases(items...)
+	if err != nil {
+		return nil, err
+	}
 	counts := map[string]int{}
 	count := func(field, was, now string) {
 		if was != "" && now != "" && !equalNames(was, now) {
@@ -171,7 +184,9 @@ func (s *Purchases) Overwritten(items []ledger.ItemID, b Bought) (warnings []bus
 		text := "This replaces the " + value + " on " + telling.Count(counts[value], "item") + "."
 		warnings = append(warnings, business.Warning{Code: Overwrites, Message: text})
 	}
-	return warnings, err
+	renamed, renamedErr := s.renamed(items, purchases, b)
+	answers, err := s.warnOfEarlierAnswers(moved(items, purchases, b, renamed))
+	return append(warnings, answers...), cmp.Or(renamedErr, err)
 }
 
 // BoughtFrom returns the items that were bought from a supplier, on an invoice, or both. It never returns none,

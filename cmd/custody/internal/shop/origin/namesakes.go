@@ -65,34 +65,90 @@ func (s *Purchases) Namesakes() (all []Namesake, _ error) {
 	return all, err
 }
 
-// mergeNotes returns the notes that give a supplier the requests, address and standing answers of its other spellings.
-func (s *Purchases) mergeNotes(replaced []string, supplier string) (notes []book.Note, _ error) {
-	replaced = slices.DeleteFunc(replaced, func(name string) bool { return equalNames(name, supplier) || !MayBeSame(name, supplier) })
-	if len(replaced) == 0 || supplier == "" {
+// renamed returns the suppliers that an edit of items gives another name, or merges into another supplier.
+// That is so if the person says it, or if all purchases of a supplier get another spelling of its name. Any other edit
+// only moves goods, even a supplier's last ones, and what the earlier supplier said stays that supplier's word.
+func (s *Purchases) renamed(items []ledger.ItemID, purchases map[ledger.ItemID]book.Trade, b Bought) (names []string, _ error) {
+	isEdited := map[ledger.EventID]bool{}
+	for _, item := range items {
+		p := purchases[item]
+		isEdited[p.Event] = true
+		if b.replaces(p.Name) && (b.Renames || MayBeSame(p.Name, b.Supplier)) {
+			names = words.AppendOnce(names, p.Name)
+		}
+	}
+	if len(names) == 0 || b.Renames {
+		return names, nil
+	}
+	all, _, err := s.purchasesFrom(func(name string) bool { return MayBeSame(name, b.Supplier) })
+	for _, p := range all {
+		if !isEdited[p.Event] {
+			names = slices.DeleteFunc(names, func(name string) bool { return equalNames(name, p.Name) })
+		}
+	}
+	return names, err
+}
+
+// mergeNotes returns the notes that give a supplier all that the book has under its former names.
+func (s *Purchases) mergeNotes(former []string, supplier string) (notes []book.Note, _ error) {
+	if len(former) == 0 {
 		return nil, nil
 	}
 	requests, requestsErr := requestNote.All(s.book)
 	standing, standingErr := s.standingAnswers()
-	emails, err := emailNote.All(s.book)
-	for _, name := range replaced {
-		for id, r := range requests {
-			if equalNames(r.Supplier, name) {
-				r.Supplier = supplier
-				notes = append(notes, requestNote.Note(id, r))
-			}
-		}
-		for key, a := range standing {
-			if _, has := standing[standingKey(supplier, a.Material)]; equalNames(a.Supplier, name) && !has {
-				a.Supplier = supplier
-				notes = append(notes, StandingAnswerNote.Deletion(key),
-					StandingAnswerNote.Note(standingKey(supplier, a.Material), a))
-			}
-		}
-		if address := emails[book.SupplierID(name)].Address; address != "" && emails[book.SupplierID(supplier)].Address == "" {
-			notes = append(notes, EmailNote(supplier, address))
+	emails, emailsErr := emailNote.All(s.book)
+	replies, repliesErr := book.SupplierReplied.All(s.book)
+	declarants, declarantsErr := book.Declarant.All(s.book)
+	keepsLabels, labelsErr := book.KeepsLabels.All(s.book)
+	formerIDs, err := book.FormerSuppliers.All(s.book)
+	if err := cmp.Or(requestsErr, standingErr, emailsErr, repliesErr, declarantsErr, labelsErr, err); err != nil {
+		return nil, err
+	}
+	isFormer := func(name string) bool {
+		return slices.ContainsFunc(former, func(other string) bool { return equalNames(name, other) })
+	}
+	for id, r := range requests {
+		if isFormer(r.Supplier) {
+			r.Supplier = supplier
+			notes = append(notes, requestNote.Note(id, r))
 		}
 	}
-	return notes, cmp.Or(requestsErr, standingErr, err)
+
+	// Of two standing answers on one material, the later one counts.
+	later := standingAnswers{}
+	for key, a := range standing {
+		if isFormer(a.Supplier) {
+			notes = append(notes, StandingAnswerNote.Deletion(key))
+			a.Supplier = supplier
+			newKey := standingKey(supplier, a.Material)
+			if a.isAfter(standing[newKey]) && a.isAfter(later[newKey]) {
+				later[newKey] = a
+			}
+		}
+	}
+	for key, a := range later {
+		notes = append(notes, StandingAnswerNote.Note(key, a))
+	}
+
+	// The supplier keeps an address or a declarant that it has already.
+	id := book.SupplierID(supplier)
+	address, replied, declarant, keeps, ids := emails[id].Address, replies[id], declarants[id], keepsLabels[id], formerIDs[id]
+	for _, name := range former {
+		old := book.SupplierID(name)
+		address = cmp.Or(address, emails[old].Address)
+		replied = max(replied, replies[old]) // the times have equally many digits
+		declarant = cmp.Or(declarant, declarants[old])
+		keeps = keeps || keepsLabels[old]
+		ids = slices.Concat(ids, formerIDs[old], []string{old})
+	}
+	if address != emails[id].Address {
+		notes = append(notes, EmailNote(supplier, address))
+	}
+	if keeps {
+		notes = append(notes, book.KeepsLabels.Note(id, true))
+	}
+	return append(notes, book.SupplierReplied.Note(id, replied), book.Declarant.Note(id, declarant),
+		book.FormerSuppliers.Note(id, slices.Compact(slices.Sorted(slices.Values(ids))))), nil
 }
 
 // Purchased is an item that the business registered, with the supplier's numbers for it.

@@ -48,6 +48,10 @@ func (a StandingAnswer) precedes(day string, entry uint64) bool {
 	return day > a.Day || (day == "" || day == a.Day) && entry >= a.Size
 }
 
+func (a StandingAnswer) isAfter(other StandingAnswer) bool {
+	return cmp.Or(strings.Compare(a.Day, other.Day), cmp.Compare(a.Size, other.Size)) > 0
+}
+
 // standingAnswers are keyed by standingKey.
 type standingAnswers map[string]StandingAnswer
 

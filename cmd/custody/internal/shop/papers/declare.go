@@ -371,6 +371,10 @@ func (s *Service) addOwnWord(
 	if err != nil {
 		return nil, err
 	}
+	answerers, err := s.supplier.Answerers()
+	if err != nil {
+		return nil, err
+	}
 	own.Items, own.Purchases, own.Names = map[string]declaration.OwnItem{}, map[string]declaration.Purchase{}, map[string]string{}
 	names, err := s.core.ReadNames()
 	if err != nil {
@@ -387,14 +391,15 @@ func (s *Service) addOwnWord(
 	}
 	finder := &purchaseFinder{
 		views: views{core: s.core}, splits: splits, purchases: s.core.Lineage.NewPurchaseCache(splits),
-		withMembers: named, asArrived: goods.changedSinceArrival(),
+		answerers: answerers, withMembers: named, asArrived: goods.changedSinceArrival(),
 	}
-	describe := func(t book.Trade) declaration.Purchase {
+	describe := func(t partPurchase) declaration.Purchase {
 		if t.WithMember() {
 			t.Name = cmp.Or(contacts[t.Partner.String()], t.Partner.String())
 		}
-		p := suppliers.purchase(t, s.core.Now().Location())
+		p := suppliers.purchase(t.Trade, s.core.Now().Location())
 		p.Member = t.WithMember()
+		p.AnsweredByOther = t.answeredByOther
 		p.SaidUnknown = unknown[t.Item.String()]
 		return p
 	}

@@ -116,7 +116,7 @@ func (m *Move) registerAnew(ctx context.Context, row *book.Row) ([]*planning.Pla
 		d.Item = item[:]
 		d.DocumentSha256 = sum[:]
 		step := newStep(d, restatement(row.ID, i+1), item)
-		step.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, "Own records before joining")
+		step.SetPrivate(custodyv1.PrivateField_PRIVATE_FIELD_DOCUMENT_ISSUER, book.OwnRecordsIssuer)
 		steps = append(steps, step)
 	}
 	return steps, cmp.Or(filesErr, err)

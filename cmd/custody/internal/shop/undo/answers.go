@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -164,7 +165,34 @@ func (r *planner) addRefiled() error {
 		r.refiled[f.Event] = true
 		r.steps = append(r.steps, book.Step{Verb: book.Filed, Item: wire.ItemID(f.Attest.Item), Event: f.Event, Entry: f.Entry})
 	}
-	return err
+	return cmp.Or(err, r.addMovedStanding())
+}
+
+// addMovedStanding adds a step for each standing answer of the action that has followed its supplier to another name.
+func (r *planner) addMovedStanding() error {
+	texts, textsErr := origin.StandingAnswerNote.Texts(r.book)
+	standing, err := origin.StandingAnswerNote.All(r.book)
+	written := map[string]bool{}
+	for _, step := range r.steps {
+		for _, e := range step.Edits {
+			var a origin.StandingAnswer
+			if e.Kind == origin.StandingAnswerNote.Kind() && texts[e.Subject] == "" && json.Unmarshal([]byte(e.Now), &a) == nil {
+				written[withoutSupplier(a)] = true
+			}
+		}
+	}
+	for _, subject := range slices.Sorted(maps.Keys(standing)) {
+		if written[withoutSupplier(standing[subject])] {
+			edit := book.Edit{Slot: origin.StandingAnswerNote.Slot(subject), Now: texts[subject]}
+			r.steps = append(r.steps, book.Step{Verb: book.Edited, Edits: []book.Edit{edit}})
+		}
+	}
+	return cmp.Or(textsErr, err)
+}
+
+func withoutSupplier(a origin.StandingAnswer) string {
+	a.Supplier = ""
+	return book.JSONText(a)
 }
 
 // withdrawAnswer plans the withdrawal of a supplier's declaration.

@@ -63,8 +63,8 @@ var supplierForms = []*form{
 			{Name: "file", Label: "The supplier's letter or saved e-mail", Type: "file", Wide: true},
 			{Name: "by-phone", Label: "There is none: it was said by telephone", Choices: []string{"false", "true"}, Wide: true},
 		}},
-	{Name: "merge-suppliers", Title: "Merge two suppliers", Button: "Merge them", run: mergeSuppliers, Note: ownBook,
-		Fields: []site.Field{chosenSupplier, {Name: "into", Label: "Is the same as", Type: "hidden", Required: true}}},
+	{Name: "merge-suppliers", Title: "Rename or merge a supplier", Button: "Save", run: mergeSuppliers, Note: ownBook,
+		Fields: []site.Field{chosenSupplier, {Name: "into", Label: "Is the same business as", Required: true}}},
 	{Name: "use-standing", Title: "Use the standing answer", Button: "Look at it", run: useStanding,
 		Note: "You see what changes before anything is signed.", Fields: []site.Field{chosenSupplier}},
 	{Name: "file-finding", Title: "File the answer as a finding", Button: "Look at it", run: fileFindings,
@@ -262,7 +262,7 @@ func mergeSuppliers(t *task) error {
 	if err != nil {
 		return err
 	}
-	b := origin.Bought{Supplier: t.Values["into"]}
+	b := origin.Bought{Supplier: t.Values["into"], Renames: true}
 	_, b.Action = t.Shop.BeginAction(t.Ctx, book.EditAction, "")
 	t.Text, t.ToSuppliers = "The purchases from "+t.Values["supplier"]+" are now those of "+b.Supplier+".", true
 	return t.Shop.Purchases.SetBought(items, b)
