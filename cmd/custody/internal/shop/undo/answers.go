@@ -165,7 +165,10 @@ func (r *planner) addRefiled() error {
 		r.refiled[f.Event] = true
 		r.steps = append(r.steps, book.Step{Verb: book.Filed, Item: wire.ItemID(f.Attest.Item), Event: f.Event, Entry: f.Entry})
 	}
-	return cmp.Or(err, r.addMovedStanding())
+	if err != nil {
+		return err
+	}
+	return r.addMovedStanding()
 }
 
 // addMovedStanding adds a step for each standing answer of the action that has followed its supplier to another name.

@@ -32,8 +32,8 @@ func TestBuyerSeesTheWarningsOfTheSellersBook(t *testing.T) {
 	p.play("as buyer")
 	const russia, listed = "supplier declares an origin that is not on record: Russia", "at an earlier stage matches a name on a sanctions list"
 	for _, output := range []struct{ line, want string }{
-		{"receive {D-2} --dry-run", russia}, // first, so that nothing else has fetched the mail
-		{"receive {D-2} --dry-run -o json", russia},
+		{"receive {D-2} --yes --dry-run", russia}, // first, so that nothing else has fetched the mail
+		{"receive {D-2} --yes --dry-run -o json", russia},
 		{"receive {D-3} --dry-run", listed},
 		{"receive {D-3} --dry-run -o json", listed},
 		{"inbox", russia},
@@ -41,7 +41,7 @@ func TestBuyerSeesTheWarningsOfTheSellersBook(t *testing.T) {
 		{"show {D-2}", russia},
 		{"shipment show I-1", russia},
 		{"shipment show I-1 -o json", russia},
-		{"shipment accept I-1 --dry-run", russia},
+		{"shipment accept I-1 --yes --dry-run", russia},
 		{"page shipment/" + shipment, russia},
 		{"page item/{D-2}", russia},
 		{"api shipments/" + shipment, russia},
@@ -79,7 +79,7 @@ func TestLinesInDoubtComeFirstAndAreNotSelected(t *testing.T) {
 	if firstLine := strings.Split(inbox[strings.Index(inbox, "Sent to you"):], "\n")[1]; !strings.Contains(firstLine, "warning") {
 		t.Errorf("the first offered line has no warning:\n%s", inbox)
 	}
-	if got := p.output("shipment accept I-1 --dry-run"); strings.Contains(got, "tell any buyer") {
+	if got := p.output("shipment accept I-1 --yes --dry-run"); strings.Contains(got, "tell any buyer") {
 		t.Errorf("the buyer gets an owner's advice:\n%s", got)
 	}
 	if today := p.output("page "); !strings.Contains(today, "LISTED and GROWN") {
