@@ -230,7 +230,8 @@ func (p *Peers) greet(raw *pinnedConn) error {
 	case protocolRaft:
 		return p.greetRaft(ctx, conn, node)
 	}
-	return fmt.Errorf("consensus: node %s speaks none of this port's protocols", node)
+	_ = conn.Close() // a node that asks for no protocol only tests the connection, as 'custodyd doctor' does
+	return nil
 }
 
 // DialGRPC opens a connection for peer gRPC to a node. It fails unless the
