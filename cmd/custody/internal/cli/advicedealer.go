@@ -37,7 +37,7 @@ var dealerAdvice = advice{
 	retail.NoSale: "Pieces that were sold out of a lot have their own number, which 'custody sales' shows. " +
 		"If the goods are unsold, use 'custody sell' first. If another computer sold it, try again later. A sale to a member counts once it is received.",
 
-	shipping.UnknownShipment:   "'custody shipment list' shows your shipments.",
+	shipping.UnknownShipment:   "'custody shipment list' shows your shipments. A member's invoice number comes by mail, which waits while your association's node is down.",
 	retail.SaleHeld:            "To record it: custody sell $item --record-waiting. If it is off: custody shipment cancel-sale $item",
 	shipping.NothingToWithdraw: "If the goods never left: custody undo $shipment",
 	stock.SoldAlready:          "If that sale is off: custody shipment cancel-sale $item",

@@ -14,6 +14,11 @@ const otherNodesTimeout = 2 * time.Second
 
 // explainOutage blames the connection only if no node was reached.
 func (a *App) explainOutage(f *errorReport, err error) {
+	if a.isClerkWithoutOwnNode(err) {
+		f.Happened = "Your association's node does not answer. Others do, but their associations would see what you ask."
+		f.Hint = "Tell the operator of your node. To ask another node all the same, give its address with --node; 'custody status' lists the nodes."
+		return
+	}
 	happened := ""
 	switch unreachable, ok := errors.AsType[*client.Unreachable](err); {
 	case !ok:
@@ -38,12 +43,27 @@ func (a *App) explainOutage(f *errorReport, err error) {
 		" If its addresses have changed, ask it for a file of today's members, and run 'custody gov import FILE'."
 }
 
+// isClerkWithoutOwnNode reports whether a call failed because an association's reads stay at its own node.
+func (a *App) isClerkWithoutOwnNode(err error) bool {
+	unreachable, ok := errors.AsType[*client.Unreachable](err)
+	if !ok || unreachable.Answered() || len(a.Nodes) > 0 {
+		return false
+	}
+	members, err := a.Members()
+	return err == nil && a.ClerksAssociation(members) != "" && a.otherNodeAnswers()
+}
+
 func (a *App) otherNodeAnswers() bool {
-	if a.shop == nil || len(a.shop.Client.Members().InForce.Nodes) < 2 {
+	c, err := a.Client()
+	if err != nil {
+		return false
+	}
+	defer c.Close()
+	if len(c.Members().InForce.Nodes) < 2 {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(a.Context(), otherNodesTimeout)
 	defer cancel()
-	_, err := a.shop.Client.Status(ctx)
+	_, err = c.Status(ctx)
 	return err == nil
 }

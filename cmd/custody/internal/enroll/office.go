@@ -1,6 +1,7 @@
 package enroll
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -113,10 +114,13 @@ func (o *Office) find(ctx context.Context, keyParty ledger.PartyID) error {
 func (o *Office) connect(ctx context.Context, certificate *tls.Certificate) (err error) {
 	a := o.account
 	o.address = o.node.ClientAddress
+	isOtherNode := map[string]bool{} // such a node would look like an impostor
 	if status, err := o.client.Status(ctx); err == nil { // nodes move; the others know where to
 		for _, member := range status.Members {
-			if member.NodeId == o.node.ID && member.ClientAddress != "" {
-				o.address = member.ClientAddress
+			if member.NodeId == o.node.ID {
+				o.address = cmp.Or(member.ClientAddress, o.address)
+			} else {
+				isOtherNode[member.ClientAddress] = true
 			}
 		}
 	}
@@ -126,7 +130,7 @@ func (o *Office) connect(ctx context.Context, certificate *tls.Certificate) (err
 		if !bound {
 			hostPort = id
 		}
-		if !bound || id == o.node.ID {
+		if id == o.node.ID || !bound && !isOtherNode[hostPort] {
 			addresses = append(addresses, hostPort)
 		}
 	}

@@ -69,7 +69,7 @@ func (a *Account) ClientOf(nodes []string) (*client.Client, error) {
 	if a.Profile != nil {
 		config.Association = a.Profile.Association
 	}
-	if name := a.clerksAssociation(members); name != "" && len(nodes) == 0 {
+	if name := a.ClerksAssociation(members); name != "" && len(nodes) == 0 {
 		// Even calls without a login begin at the clerk's own node, whichever node answered last.
 		config.Association, config.Prefer = name, ""
 	}
@@ -100,9 +100,9 @@ func (a *Account) NoteWrite(ctx context.Context, c *client.Client, event ledger.
 	}})
 }
 
-// clerksAssociation returns the name of the association that the account acts for, or "" if there is no such
+// ClerksAssociation returns the name of the association that the account acts for, or "" if there is no such
 // association with a node. It asks no node.
-func (a *Account) clerksAssociation(members client.Members) string {
+func (a *Account) ClerksAssociation(members client.Members) string {
 	if info, err := os.Stat(a.KeyPath); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
 		return ""
 	}
