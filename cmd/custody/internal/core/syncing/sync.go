@@ -68,6 +68,9 @@ func (s *Syncer) CopyLedger(ctx context.Context) (Changes, error) {
 	if u.listedAll, err = u.findStale(ctx, from); err != nil {
 		return Changes{}, err
 	}
+	if err := u.findUnnotedAdditions(); err != nil {
+		return Changes{}, err
+	}
 
 	// 3. Ask for the news that changes no item: advisories, the ends of disputes, and earlier owners' late reports.
 	mayHaveGrown := u.listedAll || u.size != from
@@ -89,6 +92,7 @@ func (s *Syncer) CopyLedger(ctx context.Context) (Changes, error) {
 			return Changes{}, err
 		}
 	}
+	business.Remember(s.Book, addedLinesSetting, "yes")
 	s.SetSynced(u.covered())
 	if u.late != nil {
 		s.followed.Store(u.late.Size)
@@ -352,7 +356,8 @@ func (u *update) keep(t *book.Tx, f *records.Record) {
 		}
 	}
 	u.keepHistory(t, f)
-	t.CopyLineNumbers(f.ID, f.History, u.recovered)
+	removed := t.CopyLineNumbers(f.ID, f.History, u.recovered)
+	t.CopyAddedLines(u.Book.Party, f.Copy, f.History, removed)
 	t.OutdateGemNames(f.ID, f.History)
 	for _, part := range f.Parts {
 		u.keep(t, part)

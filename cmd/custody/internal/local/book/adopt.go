@@ -99,7 +99,7 @@ func (a adoption) wants(n Note, ofTrade bool) bool {
 	linesMoved, restated := a.Restated[item]
 	switch {
 	case slices.Contains(notAdopted, n.Kind),
-		restated && slices.Contains([]Kind{splitFrom.Kind(), madeFrom.Kind(), Rest.Kind(), linesRemoved.Kind(), madeOfLine.Kind()}, n.Kind),
+		restated && slices.Contains([]Kind{splitFrom.Kind(), madeFrom.Kind(), Rest.Kind(), linesRemoved.Kind(), linesAdded.Kind(), madeOfLine.Kind()}, n.Kind),
 		linesMoved && slices.Contains([]Kind{SupplierSaid.Kind(), ContraryAnswers.Kind(), AddedNames.Kind()}, n.Kind):
 		return false
 	case n.Kind == ReceivedItem.Kind(): // its subject has a supplier's ids

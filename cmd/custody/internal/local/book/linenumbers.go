@@ -26,10 +26,9 @@ func (r RemovedLines) Stable(line uint32) uint32 {
 }
 
 // CopyLineNumbers notes what a piece's history did to its lines. With reset, it also clears removals that the ledger lost.
-func (t *Tx) CopyLineNumbers(piece ledger.ItemID, history []client.Entry, reset bool) {
+func (t *Tx) CopyLineNumbers(piece ledger.ItemID, history []client.Entry, reset bool) (removed RemovedLines) {
 	// An undo may have brought a dropped line back.
 	reset = reset || slices.ContainsFunc(history, func(entry client.Entry) bool { return wire.IsUndo(entry.Event.Body) })
-	var removed RemovedLines
 	for _, entry := range StandingEntries(piece, history) {
 		if amend, ok := entry.Event.Body.(*custodyv1.Amend); ok {
 			for _, dropped := range slices.Backward(amend.Revision.GetDropped()) {
@@ -57,6 +56,7 @@ func (t *Tx) CopyLineNumbers(piece ledger.ItemID, history []client.Entry, reset 
 		t.exec(`UPDATE notes SET value = '[]', changed_at = changed_at + 1 WHERE kind = ? AND subject = ? AND value != '[]'`,
 			string(linesRemoved), piece.String())
 	}
+	return removed
 }
 
 // HasLostLine reports whether a line was removed from a piece. It is true if the book cannot tell.
@@ -66,17 +66,24 @@ func (b *Book) HasLostLine(piece ledger.ItemID) bool {
 	return len(removed) > 0 || err != nil
 }
 
-// LineNumbers has what CopyLineNumbers noted.
+// LineNumbers has what CopyLineNumbers and CopyAddedLines noted.
 type LineNumbers struct {
 	removed map[string]RemovedLines
 	madeOf  map[string]uint32
+	added   map[string][]uint32
 }
 
 // LineNumbers returns those of all items.
 func (b *Book) LineNumbers() (LineNumbers, error) {
 	removed, removedErr := linesRemoved.All(b)
+	added, addedErr := linesAdded.All(b)
 	madeOf, err := madeOfLine.All(b)
-	return LineNumbers{removed, madeOf}, cmp.Or(removedErr, err)
+	return LineNumbers{removed, madeOf, added}, cmp.Or(removedErr, addedErr, err)
+}
+
+// WasAdded reports whether the business has added a line, given by its stable number, to a piece.
+func (n LineNumbers) WasAdded(piece ledger.ItemID, line uint32) bool {
+	return len(n.added) > 0 && slices.Contains(n.added[piece.String()], line)
 }
 
 // Removed returns the lines that a piece has lost.

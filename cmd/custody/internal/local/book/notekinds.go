@@ -115,6 +115,8 @@ const (
 	Rest NoteKind[ledger.ItemID, bool] = "rest"
 	// linesRemoved has the stable numbers of the lines that a piece has lost, in ascending order.
 	linesRemoved NoteKind[ledger.ItemID, RemovedLines] = "lines removed"
+	// linesAdded has the stable numbers of the lines that the business has added to a piece.
+	linesAdded NoteKind[ledger.ItemID, []uint32] = "lines added"
 	// madeOfLine is the stable number of the line that the item was in its piece.
 	madeOfLine NoteKind[ledger.ItemID, uint32] = "made of line"
 	// partsChanged is the index of the last entry for which OutdateGemNames has checked the item's names.

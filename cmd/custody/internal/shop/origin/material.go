@@ -251,11 +251,20 @@ func (l *materialLister) add(all []*Material, line *book.Row, recorded *records.
 }
 
 // addPurchase adds the purchase of the material's own item, or else of the innermost piece around it that has one.
+// What the business has put into a piece from elsewhere has none.
 func (l *materialLister) addPurchase(m *Material, outermost *book.Row) {
+	wasAddedToLot := func(split book.Split) bool { return l.numbers.WasAdded(split.From, m.stableLine) }
+	if l.numbers.WasAdded(m.id().Item, m.stableLine) || slices.ContainsFunc(m.splits, wasAddedToLot) {
+		return
+	}
 	row := cmp.Or(l.parts[m.Part], outermost)
 	for range wire.NestingMax + 1 {
 		if p, ok := l.purchases[row.ID]; ok && !isTradeIn(row) {
 			m.setPurchase(p, cmp.Or(l.supplierStock.Of(row.ID, p), l.supplierStock.Of(p.Item, p)))
+			return
+		}
+		isProduced := row.View.GetRegistration().GetAcquisition() == custodyv1.Acquisition_ACQUISITION_PRODUCED
+		if l.core.IsMe(row.View.RegisteredBy) && (isProduced || isTradeIn(row)) {
 			return
 		}
 		row = cmp.Or(l.parts[wire.ItemID(row.View.Within)], outermost)

@@ -66,7 +66,7 @@ func (f *purchaseFinder) addedParts(ctx context.Context, piece declaration.Head)
 		}
 		history = append(history, entry)
 	}
-	lines := linesAddedBy(f.core.Book.Party, view.Matter, book.StandingEntries(piece.Item, history))
+	lines := book.LinesAddedBy(f.core.Book.Party, view.Matter, book.StandingEntries(piece.Item, history))
 	for n, at := range places {
 		if at.Item == piece.Item && slices.Contains(lines, int(at.Line)) {
 			parts = append(parts, n)
@@ -77,41 +77,5 @@ func (f *purchaseFinder) addedParts(ctx context.Context, piece declaration.Head)
 
 // mayHaveAdditions spares most pieces the reading of their history.
 func (f *purchaseFinder) mayHaveAdditions(id ledger.ItemID, view *custodyv1.ItemView) bool {
-	bill := view.GetMatter().GetBill()
-	if len(bill) == 0 || view.LastIndex == view.RegisteredIndex || view.LastIndex == f.bought(id).Entry {
-		return false
-	}
-	return view.Registration == nil || len(bill) != len(view.Registration.Bill) || f.core.Book.HasLostLine(id)
-}
-
-// linesAddedBy returns today's numbers of the lines that a party's rework has added to a bill. It undoes the history
-// step by step, since additions go to the end of a bill, and a removal moves the later lines up.
-func linesAddedBy(party ledger.PartyID, today *custodyv1.MatterView, history []client.Entry) (added []int) {
-	var bill []int // today's number of each line, or 0 for a line that is gone
-	for n := range today.Bill {
-		bill = append(bill, n+1)
-	}
-	putBack := func(line uint32) { bill = slices.Insert(bill, min(max(int(line)-1, 0), len(bill)), 0) }
-	for _, entry := range slices.Backward(history) {
-		if amend, ok := entry.Event.Body.(*custodyv1.Amend); ok {
-			for _, dropped := range amend.Revision.GetDropped() {
-				putBack(dropped.Line)
-			}
-		}
-		work, _ := entry.Event.Body.(*custodyv1.Transform)
-		if work.GetProcess() != custodyv1.Process_PROCESS_REWORK || len(work.Additions) > len(bill) {
-			continue
-		}
-		if r := work.LineRemoval; r != nil && r.Count == 0 && r.Micrograms == 0 {
-			putBack(r.BillLine)
-		}
-		first := len(bill) - len(work.Additions)
-		for n, line := range bill[first:] {
-			if line > 0 && entry.Event.Party == party && today.Bill[line-1].Material == work.Additions[n].Material {
-				added = append(added, line)
-			}
-		}
-		bill = bill[:first]
-	}
-	return added
+	return view.GetLastIndex() != f.bought(id).Entry && f.core.Book.MayHaveAddedLines(id, view)
 }

@@ -265,6 +265,29 @@ func TestRequestHidesWhatWasMadeOfThePurchases(t *testing.T) {
 	}
 }
 
+func TestOwnAdditionsAreNotTheSuppliers(t *testing.T) {
+	b := newBench(t)
+	b.buy("RING", Castings, "form=piece", "gold 18k 4g")
+	b.enter("OWN", diamond+"mass=1ct")
+	supplies := b.pick("OWN")
+	supplies.Add = []string{diamond + "mass=0.7ct"}
+	b.do(b.Workshop.PlanAddition(t.Context(), b.item("RING"), supplies))
+	asked := func() (materials []string) {
+		for _, m := range Must(b.Fresh().Supplier.GapsOf(Castings)).Gaps {
+			materials = append(materials, m.Name)
+		}
+		return materials
+	}
+	WantEqual(t, "asked", fmt.Sprint(asked()), "[gold]")
+
+	Must(0, b.Book.Update(func(tx *book.Tx) error {
+		tx.WriteNote(book.Note{Kind: "lines added", Subject: b.item("RING").Item.String()})
+		tx.SetSetting("added lines noted", "")
+		return nil
+	}))
+	WantEqual(t, "with the book of an earlier release", fmt.Sprint(asked()), "[gold]")
+}
+
 func TestCorrectionSaysWhoIsTold(t *testing.T) {
 	cutter := newBench(t)
 	shop := cutter.join("Corner Shop")
