@@ -267,7 +267,7 @@ func TestRequestHidesWhatWasMadeOfThePurchases(t *testing.T) {
 
 func TestOwnAdditionsAreNotTheSuppliers(t *testing.T) {
 	b := newBench(t)
-	b.buy("RING", Castings, "form=piece", "gold 18k 4g")
+	ring := b.buy("RING", Castings, "form=piece", "gold 18k 4g")
 	b.enter("OWN", diamond+"mass=1ct")
 	supplies := b.pick("OWN")
 	supplies.Add = []string{diamond + "mass=0.7ct"}
@@ -281,7 +281,7 @@ func TestOwnAdditionsAreNotTheSuppliers(t *testing.T) {
 	WantEqual(t, "asked", fmt.Sprint(asked()), "[gold]")
 
 	Must(0, b.Book.Update(func(tx *book.Tx) error {
-		tx.WriteNote(book.Note{Kind: "lines added", Subject: b.item("RING").Item.String()})
+		tx.WriteNote(book.Note{Kind: "lines added", Subject: ring.Item.String()})
 		tx.SetSetting("added lines noted", "")
 		return nil
 	}))
