@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/lineage"
@@ -259,6 +260,7 @@ func (u *update) save(ctx context.Context, since uint64) error {
 		business.Remember(u.Book, book.SummarizedUnder, under)
 	}
 	u.screens = under != records.UnscreenedKey()
+	began := time.Now() // the book dates its notes by this clock, and not by u.Now
 	u.unsealed = !records.HasSealed(u.Book)
 	ids := slices.SortedFunc(maps.Keys(u.stale), func(a, b ledger.ItemID) int { return bytes.Compare(a[:], b[:]) })
 	ids = slices.DeleteFunc(ids, u.comesWithPiece)
@@ -288,6 +290,7 @@ func (u *update) save(ctx context.Context, since uint64) error {
 			if len(ids) == 0 {
 				t.SetSynced(u.covered())
 				u.keepLateNews(t)
+				t.InvalidateDescribedSince(slices.Collect(maps.Keys(u.stale)), began) // by another program
 			}
 			return nil
 		})

@@ -91,6 +91,15 @@ func (t *Tx) Invalidate(item ledger.ItemID, entry uint64) {
 	t.exec(`UPDATE synced SET size = 1 WHERE changes() > 0`)
 }
 
+// InvalidateDescribedSince is Invalidate for those of some items whose private description was stored after a time.
+// A sync that fetched them at that time has missed the description.
+func (t *Tx) InvalidateDescribedSince(items []ledger.ItemID, fetched time.Time) {
+	t.exec(`UPDATE views SET entry = 0 WHERE item IN (SELECT subject FROM json_each(?) chosen CROSS JOIN notes
+		ON kind IN (?, ?) AND subject = chosen.value WHERE changed_at BETWEEN ? AND `+now+`)`,
+		jsonList(items), string(Sealed), string(Grades), fetched.UnixMilli())
+	t.exec(`UPDATE synced SET size = 1 WHERE changes() > 0`)
+}
+
 func (b *Book) column(query string, args ...any) (values []string, err error) {
 	var value string
 	err = b.each(query, []any{&value}, func() error {
