@@ -114,7 +114,9 @@ func (o *Office) find(ctx context.Context, keyParty ledger.PartyID) error {
 func (o *Office) connect(ctx context.Context, certificate *tls.Certificate) (err error) {
 	a := o.account
 	o.address = o.node.ClientAddress
-	isOtherNode := map[string]bool{} // such a node would look like an impostor
+
+	// Another association's node would look like an impostor.
+	isOtherNode := map[string]bool{}
 	if status, err := o.client.Status(ctx); err == nil { // nodes move; the others know where to
 		for _, member := range status.Members {
 			if member.NodeId == o.node.ID {

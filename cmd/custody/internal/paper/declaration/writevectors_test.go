@@ -103,7 +103,7 @@ func (w *issuer) withEveryField() *Proof {
 			},
 		},
 		Items:    map[string]OwnItem{id: {Stock: "R-2", Name: "Ring", Line: 1, HSCode: "711319", MadeIn: "IT"}},
-		Bought:   map[string]map[int][]Purchase{id: {0: {{"Supplier 1", "INV-2", day, true, true}}}},
+		Bought:   map[string]map[int][]Purchase{id: {0: {{Supplier: "Supplier 1", Invoice: "INV-2", Day: day, Member: true, SaidUnknown: true}}}},
 		NotOwned: map[string]bool{id: true},
 	}
 	return must(New(own, []*Batch{must(ExtractSummaries(w.editedSummaries(func(s *signed.Summary) {
