@@ -96,7 +96,9 @@ func (a *Answer) keepContrary(st *Statement, m *Material) {
 func (a *Answer) keepInBook(st *Statement, m *Material) {
 	answer := a.asKept(st, m)
 	answers := a.keptOn(st.id)
-	if !slices.ContainsFunc(answers, func(old book.ContraryAnswer) bool { return sayTheSame(old, answer) }) {
+	if at := slices.IndexFunc(answers, func(old book.ContraryAnswer) bool { return sayTheSame(old, answer) }); at >= 0 {
+		answers[at].File = answer.File // the earlier file may be that of the goods' earlier supplier
+	} else {
 		answers = append(answers, answer)
 	}
 	a.keep[st.id] = answers
@@ -151,6 +153,10 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 	if err != nil {
 		return nil, err
 	}
+	answerers, err := s.Answerers()
+	if err != nil {
+		return nil, err
+	}
 	toFile := keptAnswers{}
 	maps.Copy(toFile, kept)
 	for place, answers := range listed {
@@ -165,6 +171,9 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 			continue
 		}
 		for _, answer := range onLots[records.PartPlace{Item: splits.LotOf(m.id().Item), Line: m.id().Line}] {
+			if !answerers.mayBeFrom(answer, supplier) { // the goods were given another supplier since
+				continue
+			}
 			st := &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: inquiry.Origin{
 				Kind: answer.Kind, Countries: answer.Countries, Beside: answer.Beside,
 				Producer: answer.Producer, Refiner: answer.Refiner, RefinerID: answer.RefinerID,

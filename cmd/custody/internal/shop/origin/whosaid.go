@@ -16,8 +16,9 @@ import (
 // Answerers knows which supplier gave each answer. The record says only that a supplier did, and the book may name
 // another supplier for the goods today.
 type Answerers struct {
-	byItem map[ledger.ItemID][]givenAnswer
-	former map[string][]string // see book.FormerSuppliers
+	byItem  map[ledger.ItemID][]givenAnswer
+	former  map[string][]string // see book.FormerSuppliers
+	senders map[string]string   // of the files of contrary answers, by hash
 }
 
 type givenAnswer struct {
@@ -34,7 +35,7 @@ func (s *Suppliers) Answerers() (*Answerers, error) {
 	if err := cmp.Or(filingsErr, keptErr, err); err != nil {
 		return nil, err
 	}
-	a := &Answerers{byItem: map[ledger.ItemID][]givenAnswer{}, former: former}
+	a := &Answerers{byItem: map[ledger.ItemID][]givenAnswer{}, former: former, senders: map[string]string{}}
 	for _, f := range filings {
 		if !f.Withdrawn && f.Supplier != book.OwnRecordsIssuer {
 			item := cmp.Or(wire.ItemID(f.Attest.Part), wire.ItemID(f.Attest.Item))
@@ -48,14 +49,13 @@ func (s *Suppliers) Answerers() (*Answerers, error) {
 	// A contrary answer counts for its whole lot, and only its file names the supplier.
 	files, filesErr := s.book.Files()
 	splits, err := s.book.Splits()
-	senders := map[string]string{}
 	for _, f := range files {
-		senders[f.SHA256] = f.Supplier
+		a.senders[f.SHA256] = f.Supplier
 	}
 	for place, answers := range kept {
 		lot := splits.LotOf(place.Item)
 		for _, answer := range answers {
-			if supplier := senders[answer.File]; supplier != "" {
+			if supplier := a.senders[answer.File]; supplier != "" {
 				a.byItem[lot] = append(a.byItem[lot], givenAnswer{supplier: supplier, line: place.Line})
 			}
 		}
@@ -65,6 +65,12 @@ func (s *Suppliers) Answerers() (*Answerers, error) {
 
 func (a *Answerers) isFrom(answer givenAnswer, supplier string) bool {
 	return MayBeSame(answer.supplier, supplier) || slices.Contains(a.former[book.SupplierID(supplier)], book.SupplierID(answer.supplier))
+}
+
+// mayBeFrom reports whether a contrary answer is a supplier's, as far as the book knows.
+func (a *Answerers) mayBeFrom(answer book.ContraryAnswer, supplier string) bool {
+	sender := a.senders[answer.File]
+	return sender == "" || a.isFrom(givenAnswer{supplier: sender}, supplier)
 }
 
 // IsAnothers reports whether the origin of a material, or the only answer about it, comes from somebody other than
@@ -126,6 +132,11 @@ func (s *Purchases) warnOfEarlierAnswers(moved map[ledger.ItemID]book.Trade) (wa
 			words.Some(labels[supplier], labelsShown, "and") + ". If it does not hold for these goods, undo or withdraw it."})
 	}
 	return warnings, nil
+}
+
+// NotesOfMove returns the notes that SetBought would write if it gave one purchase to a supplier.
+func (s *Purchases) NotesOfMove(p book.Trade, supplier string) ([]book.Note, error) {
+	return s.dropRemarks(moved([]ledger.ItemID{p.Item}, map[ledger.ItemID]book.Trade{p.Item: p}, Bought{Supplier: supplier}, nil))
 }
 
 // dropRemarks returns the notes that forget that the earlier supplier of moved goods did not know an origin, or has

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -168,6 +169,14 @@ func (all *Corrections) refuse(c *Change, err error) error {
 	return nil
 }
 
+// notesOfNewSupplier returns the notes that a row brings if it gives its goods another supplier.
+func (s *Service) notesOfNewSupplier(c *Change) ([]book.Note, error) {
+	if !slices.ContainsFunc(c.Differences, Difference.isOfSource) {
+		return nil, nil
+	}
+	return origin.NewPurchases(s.core).NotesOfMove(*c.match.item.purchase, c.row.Purchase.Supplier)
+}
+
 func (s *Service) commitCorrections(ctx context.Context, i *Import, action *book.Action, r *Result) error {
 	all := i.corrections
 	defer func() { r.NotCorrected = all.Impossible }()
@@ -177,6 +186,10 @@ func (s *Service) commitCorrections(ctx context.Context, i *Import, action *book
 		if !planned {
 			continue
 		}
+		notes, err := s.notesOfNewSupplier(c)
+		if err != nil {
+			return err
+		}
 		steps, signErr := s.signRowFixes(ctx, fixes, fixed)
 		if err := s.book.Update(func(t *book.Tx) error {
 			if signErr == nil {
@@ -185,6 +198,7 @@ func (s *Service) commitCorrections(ctx context.Context, i *Import, action *book
 					first, steps = steps[0], steps[1:]
 				}
 				i.Plan.NoteCorrection(t, action, c, first)
+				t.LogNotes(action, notes...)
 			}
 			t.Log(action, steps...)
 			return nil

@@ -3,14 +3,17 @@ package features
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -64,6 +67,31 @@ func TestRequestsAndAnswersFollowOnlyARenamedSupplier(t *testing.T) {
 	Must(0, s.Purchases.SetBought(rings[1:], rename))
 	s.reverse(answer)
 	WantEqual(t, "standing answers after undoing the answer", len(Must(s.Supplier.StandingAnswers())), 0)
+}
+
+func TestContraryAnswerIsNotFiledForAnotherSupplier(t *testing.T) {
+	b := newBench(t)
+	const other = "Example Gems"
+	stone := b.buy("D-1", Castings, botswanaStone).Item
+	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Countries: "Russia"}, stone))
+	Must(0, b.Purchases.SetBought([]ledger.ItemID{stone}, origin.Bought{Supplier: other}))
+	_, err := b.Fresh().Supplier.PlanFindings(t.Context(), other)
+	WantEqual(t, "filing for the new supplier", fault.CodeOf(err), origin.NoContraryAnswer)
+
+	b.RecordAnswer(b.planAnswer(other, inquiry.Reply{Countries: "RU"}, stone))
+	WantEqual(t, "findings once it has said the same", len(Must(b.Fresh().Supplier.PlanFindings(t.Context(), other)).Changes), 1)
+}
+
+func TestListThatCorrectsASupplierDropsItsRemark(t *testing.T) {
+	s := newStore(t)
+	list := func(supplier string) string {
+		return invoiceHeader + strings.Replace(boughtBand, "Example Makers", supplier, 1)
+	}
+	s.imports(list(Castings))
+	s.RecordAnswer(s.PlanTable(s.Ask(Castings).Set(1, "Source", "unknown")))
+	WantEqual(t, "lots of which the supplier does not know", len(Must(s.Supplier.LotsSaidUnknown())), 1)
+	s.imports(list("Example Gems"), stockimport.Correction)
+	WantEqual(t, "with another supplier", declaredSuppliers(t, s.Shop), "[Example Gems none 0]")
 }
 
 func TestNoteOnMadeGoodsHidesNoSupplier(t *testing.T) {
