@@ -144,6 +144,15 @@ func (w *issuer) shipped(id ledger.ItemID) *Proof {
 	return must(New(own, []*Batch{must(ExtractSummaries(w.summaries(id)))}))
 }
 
+// answeredByOther declares a ring whose supplier is not the one that answered for its gold.
+func (w *issuer) answeredByOther(ring ledger.ItemID) *Proof {
+	own := Declarant{
+		Heading: Heading{Party: w.shop.ID.String()},
+		Bought:  map[string]map[int][]Purchase{ring.String(): {0: {{Supplier: "Supplier 1", AnsweredByOther: true}}}},
+	}
+	return must(New(own, []*Batch{must(ExtractSummaries(w.summaries(ring)))}))
+}
+
 // endorsedAs returns the signed archive of a proof with a relation that Proof.Sign may refuse.
 func (w *issuer) endorsedAs(relation signed.Relation, p *Proof) []byte {
 	m := unpack(fileOf(w.signed(p), ArchiveFile))
@@ -394,5 +403,7 @@ func writeVectors(t *testing.T) {
 	add("version-4", "signed", fileOf(w.signed(w.draft(changed)), ArchiveFile))
 	w.edition = provenance.Edition3
 	add("as-shipped-version-3", changed.String(), w.endorsedAs(signed.Outdated, w.shipped(changed)))
+	w.edition = provenance.Newest
+	add("answered-by-other", "signed", fileOf(w.signed(w.answeredByOther(changed)), ArchiveFile))
 	write("vectors.json", append(must(json.MarshalIndent(vectors, "", " ")), '\n'))
 }

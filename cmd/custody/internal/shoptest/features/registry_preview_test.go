@@ -93,6 +93,7 @@ func TestPreviewForetellsReaders(t *testing.T) {
 		{"form=piece", gold + citrine, "2.material", "", ""},
 		{"form=piece", gold + citrine, "3.material", "ruby", "banner"},
 	}
+	foretellsMark := func(w business.Warning) bool { return strings.Contains(w.Message, "An owner restated") }
 	onBothTrades(t, func(t *testing.T, seller, buyer, _ *bench) {
 		for i, c := range cases {
 			what := c.name + "=" + c.value
@@ -108,7 +109,7 @@ func TestPreviewForetellsReaders(t *testing.T) {
 			for n, part := range s.Parts {
 				isMarked = isMarked || slices.ContainsFunc(part.Origins, func(o summary.Origin) bool { return telling.IsRestated(s, n, o) })
 			}
-			WantEqual(t, what+": foretold mark", strings.Contains(batch.Action.Question, "An owner restated"), isMarked)
+			WantEqual(t, what+": foretold mark", slices.ContainsFunc(batch.Warnings, foretellsMark), isMarked)
 			warnings := s.Concerns.Adverse()
 			if len(warnings) > 0 && !batchWarns(batch, registry.LastingWarning) {
 				t.Errorf("%s: the preview did not tell of the warnings %v", what, warnings)
