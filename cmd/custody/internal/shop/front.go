@@ -69,6 +69,7 @@ func frontOf(core *core.Core) front {
 type goods interface {
 	List(q stock.Query) (*stock.List, error)
 	Matching(q stock.Query) (lines []*stock.Item, err error)
+	EverNumbered(number string) ([]*stock.Item, error)
 	Table(q stock.TableQuery) (*stock.Table, error)
 	Listed(ctx context.Context, of ledger.PartyID, lists []client.ItemQuery, q stock.Query) (*stock.List, error)
 	Inbox() (notices []stock.Notice, err error)

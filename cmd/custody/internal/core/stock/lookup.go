@@ -122,3 +122,10 @@ func (s *Service) LookUnproven(ctx context.Context, id ledger.ItemID) (*Item, *r
 	}
 	return item, f, s.refresh(ctx, []*Item{item}, advisoriesOnly)
 }
+
+// EverNumbered returns all items with a stock number, also those that are gone, in the order of the ledger.
+func (s *Service) EverNumbered(number string) ([]*Item, error) {
+	items, err := s.Items(book.WithStock(number))
+	slices.SortFunc(items, ByNumber)
+	return items, err
+}

@@ -206,8 +206,8 @@ func (c *call) itemInLot(name string, prefer ...stock.State) (ledger.ItemID, err
 	if code := fault.CodeOf(err); code != "" && code != business.SeveralDeliveries {
 		return id, err
 	}
-	lines, _ := c.shop.Matching(stock.Query{Text: name, Past: true}) // err says that the book fails
-	if lines = slices.DeleteFunc(lines, func(l *stock.Item) bool { return !strings.EqualFold(l.Stock, name) }); len(lines) < 2 {
+	lines, _ := c.shop.EverNumbered(name) // err says that the book fails
+	if len(lines) < 2 {
 		return id, err
 	}
 	p := newProblem(http.StatusUnprocessableEntity, cmp.Or(fault.CodeOf(err), SeveralItems),
