@@ -113,9 +113,9 @@ var stockRequests = []requestRow{
 }
 
 var saleRequests = []requestRow{
-	{name: "sell", given: given(givenStone("S-1")), command: "sell S-1 --yes --to=Customer --price=900USD --invoice=1 --paid 'cash 100USD'",
-		form: "sell?item=<S-1>&to=Customer&price=900USD&invoice=1&paid=cash&part=100USD",
-		api:  `/sales {"item": "S-1", "customer": "Customer", "price": "900USD", "invoice": "1", "payments": [{"means": "cash", "amount": "100USD"}]}`},
+	{name: "sell", given: given(givenStone("S-1")), command: "sell S-1 --yes --to=Visitor --price=900USD --invoice=1 --paid 'cash 100USD'",
+		form: "sell?item=<S-1>&to=Visitor&price=900USD&invoice=1&paid=cash&part=100USD",
+		api:  `/sales {"item": "S-1", "customer": "Visitor", "price": "900USD", "invoice": "1", "payments": [{"means": "cash", "amount": "100USD"}]}`},
 	{name: "sell twice", refusal: "item-released", command: "sell S-1 --yes", form: "sell?item=<S-1>", api: `/sales {"item": "S-1"}`},
 	{name: "note a payment", command: "pay S-1 card 200USD", form: "pay?item=<S-1>&means=card&amount=200USD"},
 	{name: "remove a payment", command: "pay S-1 card 200USD --undo", form: "remove-payment?item=<S-1>&payment=<payment>"},

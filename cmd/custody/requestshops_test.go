@@ -57,6 +57,8 @@ type equalShop struct {
 	book     *sql.DB
 	entries  uint64   // how many were observed
 	lines    []string // of the book, as last observed
+
+	isEarlierRelease bool // it lacks some requests
 }
 
 // effect is what a request did, without salts, ids and times.
@@ -159,7 +161,9 @@ var (
 func (s *equalShop) filledIn(text string) string {
 	first := func(pattern, text string) string {
 		found := regexp.MustCompile(pattern).FindStringSubmatch(text)
-		if found == nil {
+		if found == nil && s.isEarlierRelease {
+			s.t.Skipf("the story ends here, because this release shows no %s", pattern)
+		} else if found == nil {
 			s.t.Fatalf("no %s in %q", pattern, text)
 		}
 		return found[1]
@@ -185,7 +189,7 @@ func (s *equalShop) filledIn(text string) string {
 		case "action":
 			return listedBy("undo")
 		case "payment": // only the app shows its id
-			_, page := pageGet(s.Address + "sales")
+			_, page := pageGet(s.Address + "sales?customer=Visitor")
 			return first(`payment=(\w+)&amp;shown=200`, page)
 		}
 		return inBook("SELECT item FROM items JOIN views USING (item) WHERE stock = '" + name + "' ORDER BY place = 'gone', views.entry DESC")

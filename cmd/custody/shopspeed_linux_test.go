@@ -56,7 +56,7 @@ var speedRows = []speedRow{
 	onAllGoods("declare all", "declare --all --for=US --out=all", "GET declare", `/declarations {"all": true, "destination": "US"}`),
 	onAllGoods("verify that", "verify all", "", ""),
 	onAllGoods("list", "list", "GET stock", "GET /items"),
-	onAllGoods("search", "find X-77", "GET stock?search=X-77", "GET /items?search=X-77"),
+	onAllGoods("search", "find X-77", "GET stock?q=X-77", "GET /items?search=X-77"),
 	onAllGoods("today", "inbox", "GET ", "GET /events"),
 	onAllGoods("gaps", "gaps", "GET suppliers", "GET /gaps"),
 	onAllGoods("origins", "origins", "origins", "GET /origins"),
@@ -139,6 +139,7 @@ func (r speedRun) asMember(t *testing.T) {
 	files["pieces.csv"] = madeUpPieces(r.pieces)
 	files["old-orders.csv"], files["more-orders.csv"] = madeUpOrders(r.pieces, r.pieces/20), madeUpOrders(r.pieces/2, min(300, r.pieces/4))
 	shop := newEqualShop(t, byCommand, files)
+	shop.isEarlierRelease = r.mayFail
 	r.stockUp(shop)
 
 	// Each front end begins with a copy of that shop, and with a node that has just started.
