@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"maps"
@@ -153,8 +154,9 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 	if err != nil {
 		return nil, err
 	}
-	answerers, err := s.Answerers()
-	if err != nil {
+	senders, sendersErr := s.senders()
+	former, err := book.FormerSuppliers.All(s.book)
+	if err := cmp.Or(sendersErr, err); err != nil {
 		return nil, err
 	}
 	toFile := keptAnswers{}
@@ -171,8 +173,8 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 			continue
 		}
 		for _, answer := range onLots[records.PartPlace{Item: splits.LotOf(m.id().Item), Line: m.id().Line}] {
-			if !answerers.mayBeFrom(answer, supplier) { // the goods were given another supplier since
-				continue
+			if sender := senders[answer.File]; sender != "" && !formerSuppliers(former).isSame(sender, supplier) {
+				continue // the goods were given another supplier since
 			}
 			st := &Statement{id: m.id(), name: m.Name, stock: m.Stock, origin: inquiry.Origin{
 				Kind: answer.Kind, Countries: answer.Countries, Beside: answer.Beside,

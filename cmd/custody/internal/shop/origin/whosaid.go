@@ -16,9 +16,8 @@ import (
 // Answerers knows which supplier gave each answer. The record says only that a supplier did, and the book may name
 // another supplier for the goods today.
 type Answerers struct {
-	byItem  map[ledger.ItemID][]givenAnswer
-	former  map[string][]string // see book.FormerSuppliers
-	senders map[string]string   // of the files of contrary answers, by hash
+	byItem map[ledger.ItemID][]givenAnswer
+	former formerSuppliers
 }
 
 type givenAnswer struct {
@@ -35,7 +34,7 @@ func (s *Suppliers) Answerers() (*Answerers, error) {
 	if err := cmp.Or(filingsErr, keptErr, err); err != nil {
 		return nil, err
 	}
-	a := &Answerers{byItem: map[ledger.ItemID][]givenAnswer{}, former: former, senders: map[string]string{}}
+	a := &Answerers{byItem: map[ledger.ItemID][]givenAnswer{}, former: formerSuppliers(former)}
 	for _, f := range filings {
 		if !f.Withdrawn && f.Supplier != book.OwnRecordsIssuer {
 			item := cmp.Or(wire.ItemID(f.Attest.Part), wire.ItemID(f.Attest.Item))
@@ -46,31 +45,36 @@ func (s *Suppliers) Answerers() (*Answerers, error) {
 		return a, nil
 	}
 
-	// A contrary answer counts for its whole lot, and only its file names the supplier.
-	files, filesErr := s.book.Files()
+	// A contrary answer counts for its whole lot.
+	senders, sendersErr := s.senders()
 	splits, err := s.book.Splits()
-	for _, f := range files {
-		a.senders[f.SHA256] = f.Supplier
-	}
 	for place, answers := range kept {
 		lot := splits.LotOf(place.Item)
 		for _, answer := range answers {
-			if supplier := a.senders[answer.File]; supplier != "" {
+			if supplier := senders[answer.File]; supplier != "" {
 				a.byItem[lot] = append(a.byItem[lot], givenAnswer{supplier: supplier, line: place.Line})
 			}
 		}
 	}
-	return a, cmp.Or(filesErr, err)
+	return a, cmp.Or(sendersErr, err)
 }
 
-func (a *Answerers) isFrom(answer givenAnswer, supplier string) bool {
-	return MayBeSame(answer.supplier, supplier) || slices.Contains(a.former[book.SupplierID(supplier)], book.SupplierID(answer.supplier))
+// senders returns the supplier of each kept file, by hash. Only its file names the supplier of an answer in the book.
+func (s *Suppliers) senders() (map[string]string, error) {
+	files, err := s.book.Files()
+	senders := map[string]string{}
+	for _, f := range files {
+		senders[f.SHA256] = f.Supplier
+	}
+	return senders, err
 }
 
-// mayBeFrom reports whether a contrary answer is a supplier's, as far as the book knows.
-func (a *Answerers) mayBeFrom(answer book.ContraryAnswer, supplier string) bool {
-	sender := a.senders[answer.File]
-	return sender == "" || a.isFrom(givenAnswer{supplier: sender}, supplier)
+// formerSuppliers has the notes of book.FormerSuppliers.
+type formerSuppliers map[string][]string
+
+// isSame reports whether a name is another spelling or a former name of a supplier.
+func (former formerSuppliers) isSame(name, supplier string) bool {
+	return MayBeSame(name, supplier) || slices.Contains(former[book.SupplierID(supplier)], book.SupplierID(name))
 }
 
 // IsAnothers reports whether the origin of a material, or the only answer about it, comes from somebody other than
@@ -81,7 +85,7 @@ func (a *Answerers) IsAnothers(supplier string, past []ledger.ItemID, line uint3
 		for _, answer := range a.byItem[item] {
 			switch {
 			case line != 0 && answer.line != 0 && answer.line != line:
-			case a.isFrom(answer, supplier):
+			case a.former.isSame(answer.supplier, supplier):
 				hasAnswered = true
 				gaveOrigin = gaveOrigin || answer.hasOrigin
 			default:
@@ -120,7 +124,7 @@ func (s *Purchases) warnOfEarlierAnswers(moved map[ledger.ItemID]book.Trade) (wa
 	labels := map[string][]string{} // by supplier
 	for item, p := range moved {
 		hasAnswer := func(split book.Split) bool {
-			return slices.ContainsFunc(answerers.byItem[split.From], func(a givenAnswer) bool { return answerers.isFrom(a, p.Name) })
+			return slices.ContainsFunc(answerers.byItem[split.From], func(a givenAnswer) bool { return answerers.former.isSame(a.supplier, p.Name) })
 		}
 		if hasAnswer(book.Split{From: item}) || slices.ContainsFunc(splits.Of(item), hasAnswer) {
 			labels[p.Name] = append(labels[p.Name], s.core.ItemName(item))
