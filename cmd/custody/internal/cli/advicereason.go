@@ -78,7 +78,8 @@ func stepForReason(reader words.Reader, reason ledger.Reason) string {
 		return "Check --key, --party and --profile: they must be of one business."
 	case contract.ReasonLoginInvalid:
 		return "If you have just joined, wait until you are admitted. If this key was revoked, ask for 'custody computer invite', or use 'custody recover'. " +
-			"If the ledger was restored lately, ask your association whether it has lost your admission or this key."
+			"If the ledger was restored lately, ask your association whether it has lost your admission or this key. " +
+			"A reader's key works only at the node that lists it, and that node may be down."
 	case ledger.BadSignature, ledger.GroupIncomplete, ledger.WrongSigners:
 		return "Sign it again with this program."
 	case ledger.HandoverInvalid, ledger.NoNode, ledger.NoNotice, ledger.QuorumInvalid, ledger.UnknownNode, ledger.UnknownProposal:
