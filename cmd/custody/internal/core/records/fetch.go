@@ -27,6 +27,7 @@ type Record struct {
 	book.Copy
 	History []client.Entry
 	Parts   []*Record // the items that are set in this item
+	sealed  *string   // the private description that Goods includes; nil if the ledger describes the goods
 }
 
 // Items returns the item and all that is set in it.
@@ -65,10 +66,8 @@ func (s *Reader) FetchListed(
 	if f.Goods, f.History, err = book.CurrentGoods(ctx, s.Client, view); err != nil {
 		return nil, err
 	}
-	if !listed.Unsealed {
-		if err := s.unseal(id, f.Goods); err != nil {
-			return nil, err
-		}
+	if err := s.unseal(f, listed.Unsealed); err != nil {
+		return nil, err
 	}
 	for _, child := range view.Matter.GetChildren() {
 		if depth == wire.NestingMax {

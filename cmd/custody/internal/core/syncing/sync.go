@@ -3,9 +3,9 @@ package syncing
 import (
 	"bytes"
 	"context"
+	"errors"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/lineage"
@@ -40,7 +40,17 @@ type Changes struct {
 func (s *Syncer) CopyLedger(ctx context.Context) (Changes, error) {
 	s.syncing.Lock()
 	defer s.syncing.Unlock()
+	for {
+		if changes, err := s.copyLedger(ctx); !errors.Is(err, errDescribedMeanwhile) {
+			return changes, err
+		}
+	}
+}
 
+// errDescribedMeanwhile makes a sync begin again, so that the book never has a copy that lacks a private description.
+var errDescribedMeanwhile = errors.New("an item's private description was stored while the item was fetched")
+
+func (s *Syncer) copyLedger(ctx context.Context) (Changes, error) {
 	// 1. Check that the ledger still has all that the book has seen. If it does not, everything is read again.
 	if err := s.LossCheck.findLosses(ctx); err != nil {
 		return Changes{}, err
@@ -260,7 +270,6 @@ func (u *update) save(ctx context.Context, since uint64) error {
 		business.Remember(u.Book, book.SummarizedUnder, under)
 	}
 	u.screens = under != records.UnscreenedKey()
-	began := time.Now() // the book dates its notes by this clock, and not by u.Now
 	u.unsealed = !records.HasSealed(u.Book)
 	ids := slices.SortedFunc(maps.Keys(u.stale), func(a, b ledger.ItemID) int { return bytes.Compare(a[:], b[:]) })
 	ids = slices.DeleteFunc(ids, u.comesWithPiece)
@@ -275,6 +284,9 @@ func (u *update) save(ctx context.Context, since uint64) error {
 			return err
 		}
 		err = u.Book.UpdateCopy(func(t *book.Tx) error {
+			if !records.AreCurrent(t, found) {
+				return errDescribedMeanwhile
+			}
 			u.copied = map[uint64]bool{}
 			u.kept = nil
 			u.open = nil
@@ -288,9 +300,8 @@ func (u *update) save(ctx context.Context, since uint64) error {
 			}
 			t.SetMark(u.LossCheck.marks.latest)
 			if len(ids) == 0 {
-				t.SetSynced(u.covered())
+				t.SetSynced(u.covered(), since)
 				u.keepLateNews(t)
-				t.InvalidateDescribedSince(slices.Collect(maps.Keys(u.stale)), began) // by another program
 			}
 			return nil
 		})

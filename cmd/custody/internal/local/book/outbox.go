@@ -3,6 +3,8 @@ package book
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -91,13 +93,21 @@ func (t *Tx) Invalidate(item ledger.ItemID, entry uint64) {
 	t.exec(`UPDATE synced SET size = 1 WHERE changes() > 0`)
 }
 
-// InvalidateDescribedSince is Invalidate for those of some items whose private description was stored after a time.
-// A sync that fetched them at that time has missed the description.
-func (t *Tx) InvalidateDescribedSince(items []ledger.ItemID, fetched time.Time) {
-	t.exec(`UPDATE views SET entry = 0 WHERE item IN (SELECT subject FROM json_each(?) chosen CROSS JOIN notes
-		ON kind IN (?, ?) AND subject = chosen.value WHERE changed_at BETWEEN ? AND `+now+`)`,
-		jsonList(items), string(Sealed), string(Grades), fetched.UnixMilli())
-	t.exec(`UPDATE synced SET size = 1 WHERE changes() > 0`)
+// HasDescriptions reports whether items have these private descriptions: the note Sealed, or else Grades, or "".
+func (t *Tx) HasDescriptions(descriptions map[ledger.ItemID]string) bool {
+	stored := map[string]string{}
+	var item, value string
+	t.each(`SELECT subject, notes.value FROM json_each(?1) chosen CROSS JOIN notes
+		ON kind IN (?2, ?3) AND subject = chosen.value WHERE notes.value != '' ORDER BY kind = ?2`, []any{&item, &value}, func() bool {
+		stored[item] = value
+		return true
+	}, jsonList(slices.Collect(maps.Keys(descriptions))), string(Sealed), string(Grades))
+	for id, description := range descriptions {
+		if t.err == nil && stored[id.String()] != description {
+			return false
+		}
+	}
+	return true
 }
 
 func (b *Book) column(query string, args ...any) (values []string, err error) {

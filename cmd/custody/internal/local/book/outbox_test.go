@@ -1,30 +1,30 @@
 package book
 
 import (
-	"fmt"
 	"testing"
-	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-func TestCopyThatMissedADescriptionIsReadAgain(t *testing.T) {
-	b := open(t, Owner{})
+func TestInvalidationOutlastsARunningSync(t *testing.T) {
 	item := ledger.ItemID{1}
-	must(t, Sealed.Set(b, item, "shape=heart"))
-	for offset, want := range map[time.Duration]string{time.Hour: "entry 7, synced 8", -time.Hour: "entry 0, synced 1"} {
+	for _, c := range []struct {
+		since, want   uint64
+		isInvalidated bool
+	}{{1, 9, false}, {8, 9, false}, {1, 1, true}, {8, 1, true}} {
+		b := open(t, Owner{})
 		must(t, b.UpdateCopy(func(tx *Tx) error {
-			tx.SetCopy(Copy{ID: item, Entry: 7, View: &custodyv1.ItemView{Item: item[:]}, Goods: &custodyv1.ItemRegister{Count: 1}}, 8)
-			tx.SetSynced(8)
-			tx.InvalidateDescribedSince([]ledger.ItemID{item}, time.Now().Add(offset))
+			tx.SetCopy(Copy{ID: item, Entry: 7, Place: Shelf, View: &custodyv1.ItemView{Item: item[:]}, Goods: &custodyv1.ItemRegister{Count: 1}}, 8)
+			tx.SetSynced(c.since, 0)
+			if c.isInvalidated {
+				tx.Invalidate(item, 7)
+			}
+			tx.SetSynced(9, c.since)
 			return nil
 		}))
-		rows, rowsErr := b.Rows(WithID(item))
-		synced, err := b.Synced()
-		must(t, rowsErr, err)
-		if got := fmt.Sprintf("entry %d, synced %d", rows[0].Entry, synced); got != want {
-			t.Errorf("fetched %v after the description: %s, want %s", offset, got, want)
+		if got, err := b.Synced(); got != c.want || err != nil {
+			t.Errorf("%+v: the copy is complete for %d entries (%v)", c, got, err)
 		}
 	}
 }

@@ -251,8 +251,13 @@ func (t *Tx) ReadAllAgain() {
 // UpdateCopy is Update for what the ledger can tell again. It works on an absent book too.
 func (b *Book) UpdateCopy(change func(*Tx) error) error { return b.transact(change) }
 
-// SetSynced notes that the copy is complete for a size of the ledger.
-func (t *Tx) SetSynced(size uint64) { t.exec(`UPDATE synced SET size = ?`, size) }
+// SetSynced notes that the copy is complete for a size of the ledger. since is what Synced gave when the sync began.
+// If another program has invalidated an item meanwhile, the next sync still reads that item again.
+func (t *Tx) SetSynced(size, since uint64) {
+	t.exec(`UPDATE synced SET size = CASE
+		WHEN size <= 1 AND (?2 > 1 OR EXISTS (SELECT 1 FROM views WHERE entry = 0 AND place != ?3)) THEN 1 ELSE ?1 END`,
+		size, since, string(Gone))
+}
 
 // SetCopy keeps what was asked for at a size of the ledger, unless another process asked later.
 func (t *Tx) SetCopy(v Copy, size uint64) {

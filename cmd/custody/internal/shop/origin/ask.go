@@ -172,7 +172,7 @@ func (s *Suppliers) KeepInquiries(all ...*Inquiry) error {
 	return s.book.Update(func(tx *book.Tx) error {
 		for _, q := range all {
 			q.stored.Asked = s.core.Now()
-			q.stored.Size = size
+			q.stored.Size = max(size, s.core.Synced()) // the book forgets its size when an item is invalidated
 			requestNote.Put(tx, q.id, q.stored)
 			if q.email != "" {
 				EmailNote(q.Supplier, q.email).Write(tx, q.stored.Asked)
