@@ -39,6 +39,13 @@ Names, invoices and files stay in your private book. Nothing is signed or sent.`
 			if (len(args) == 0) == (supplier+invoice == "") {
 				return cli.Usage(cmd, "name the items, or else choose them with --of-supplier or --of-invoice")
 			}
+			onlyRenames := invoice+flags.Invoice+flags.Day == "" && len(flags.paths) == 0
+			if onlyRenames && supplier != "" && flags.Supplier != "" {
+				if done, err := s.Purchases.RenameAsked(supplier, flags.Supplier); done || err != nil {
+					text := fmt.Sprintf("Noted in your private book: the requests and answers of %s are now those of %s.", supplier, flags.Supplier)
+					return a.Show(boughtResult{Done: words.OneLine(text), Items: []ledger.ItemID{}}, err)
+				}
+			}
 			items, err := itemsNamed(a, args)
 			if len(args) == 0 {
 				items, err = s.Purchases.BoughtFrom(supplier, invoice)

@@ -332,6 +332,9 @@ func changeText(c *stockimport.Change) string {
 		parts = append(parts, fmt.Sprintf("%s %s (was %s)", d.Field, d.Now, was))
 		if d.Update == "" && d.Field != stockimport.Quantity && c.Shortfall == nil && !slices.Contains(c.Choices, stockimport.Correction) && c.Surplus == 0 {
 			advice = "\n    an import cannot change that; if the registration is wrong, see 'custody correct " + c.Item + " --values'"
+			if d.Field == stockimport.Supplier || d.Field == stockimport.Invoice {
+				advice = "\n    an import cannot change that; if your book is wrong, see 'custody bought " + c.Item + " --" + d.Field + "'"
+			}
 		}
 	}
 	text := words.OneLine(fmt.Sprintf("%s %s", c.Place, c.Stock)) + ": " + words.OneLine(cmp.Or(strings.Join(parts, ", "), "no difference"))

@@ -254,6 +254,8 @@ const (
 	SupplierReplied NoteKind[SupplierKey, string] = "supplier replied"
 	// FormerSuppliers has the keys of the suppliers that were renamed to this one, or merged into it.
 	FormerSuppliers NoteKind[SupplierKey, []string] = "former suppliers"
+	// FormerName is the name behind such a key.
+	FormerName FeatureNote[SupplierKey] = "former name" // origin.formerName
 	// SupplierState is the inquiry.State that the supplier's program has reported for a material.
 	SupplierState NoteKind[ItemAndLine, string] = "supplier state"
 	// SupplierSaid is the reason why an answer left a material's origin open.

@@ -37,12 +37,12 @@ func (t *Tx) CorrectPurchase(trade ledger.EventID, supplier, invoice string, at 
 	}
 }
 
-// supplierMentions finds a name among corrected suppliers, requests, standing answers, addresses and files.
+// supplierMentions finds a name among corrected and former suppliers, requests, standing answers, addresses and files.
 func (b *Book) supplierMentions(wanted []string) (found []Mention, err error) {
 	var m Mention
 	var subject string
 	err = b.each(`SELECT kind, subject, coalesce((SELECT item FROM trades WHERE event = subject), ''), value FROM notes WHERE kind = ?
-		UNION ALL SELECT kind, subject, '', coalesce(value ->> 'supplier', value ->> 'customer') FROM notes WHERE kind IN (?, ?, ?, ?) AND value != ''
+		UNION ALL SELECT kind, subject, '', coalesce(value ->> 'supplier', value ->> 'customer') FROM notes WHERE kind IN (?, ?, ?, ?, ?) AND value != ''
 		UNION ALL SELECT 'file', sha256, '', supplier || ' ' || name FROM files`,
 		[]any{&m.Field, &subject, &m.Item, &m.Value}, func() error {
 			if !names(m.Value, wanted) {
@@ -57,7 +57,7 @@ func (b *Book) supplierMentions(wanted []string) (found []Mention, err error) {
 			}
 			found = append(found, m)
 			return nil
-		}, string(tradeName), string(SupplierEmail), string(SupplierRequest), string(StandingAnswer), string(AskingCustomer))
+		}, string(tradeName), string(SupplierEmail), string(SupplierRequest), string(StandingAnswer), string(AskingCustomer), string(FormerName))
 	return found, err
 }
 

@@ -21,7 +21,7 @@ func (m *Material) lacksNames(said inquiry.Origin) bool {
 
 // keepNames has the book keep a statement that is not filed, if it adds a name. It reports whether the statement does.
 func (a *Answer) keepNames(st *Statement, m *Material) bool {
-	if public, _ := withoutName(st.origin, a.Supplier); !m.lacksNames(public) {
+	if public, _ := a.ownNames.removeFrom(st.origin); !m.lacksNames(public) {
 		return false
 	}
 	a.names[st.id] = append(a.names[st.id], a.asKept(st, m))
@@ -45,11 +45,19 @@ func (s *Suppliers) addedNameNotes(a *Answer) (notes []book.Note, _ error) {
 	return notes, nil
 }
 
-// remarkOnListedNames tells of the names that the answer files or keeps, and that screening counts against goods.
+// remarkOnListedNames tells of the names that the answer files, keeps or leaves out as the supplier's other names,
+// and that screening counts against goods.
 func (s *Suppliers) remarkOnListedNames(a *Answer) error {
 	var names []string
 	for _, st := range a.Changes {
 		names = append(names, st.origin.Producer, st.origin.Refiner)
+	}
+	for _, st := range a.statements {
+		for _, name := range []string{st.origin.Producer, st.origin.Refiner} {
+			if !Names(name, a.Supplier) && a.ownNames.include(name) {
+				names = append(names, name)
+			}
+		}
 	}
 	for _, answers := range a.names {
 		for _, answer := range answers {

@@ -75,6 +75,7 @@ type Answer struct {
 
 	statements []*Statement
 	files      []book.File
+	ownNames   ownNames
 	screened   int  // further sold items, of the same lots, that get only the countries and names
 	old        bool // the book has it already, so it is no reply to the last request
 	said       map[records.PartPlace]string
@@ -123,6 +124,13 @@ func (e RowError) String() string { return fmt.Sprintf("row %d: %s", e.Row, e.Me
 
 func newAnswer(supplier string, files ...book.File) *Answer {
 	return &Answer{Supplier: supplier, files: files, Errors: []RowError{}, Remarks: []string{}, Standing: []StandingAnswer{}}
+}
+
+// beginAnswer is like newAnswer for an answer that is to be compared with the stock.
+func (s *Suppliers) beginAnswer(supplier string, files ...book.File) (a *Answer, err error) {
+	a = newAnswer(supplier, files...)
+	a.ownNames, err = s.purchases.namesOf(supplier)
+	return a, err
 }
 
 // compare sorts the statements by what the book now has of their materials.
@@ -232,7 +240,7 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 		st.origin = inquiry.Origin{Producer: st.origin.Producer}
 	}
 	var ownName bool
-	st.origin, ownName = withoutName(st.origin, a.Supplier)
+	st.origin, ownName = a.ownNames.removeFrom(st.origin)
 	st.Material = m
 	st.Origin = st.origin.Of(m.Name)
 	effect := summary.Preview(st.body(), *m.part)
@@ -298,8 +306,8 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 		a.said[st.id] = book.SaidUnknown
 	}
 	if ownName {
-		withhold(SaysOwnName, "the supplier names itself as producer or refiner; that would be public, so the name is left out, "+
-			"and only sanctions lists are compared with it, as your supplier's name")
+		withhold(SaysOwnName, "the supplier seems to name itself as producer or refiner; that would be public, so the name is left out, "+
+			"and only sanctions lists are compared with the name that your book has for the supplier")
 	}
 }
 
@@ -313,19 +321,6 @@ func Names(text, business string) bool {
 	spaced := func(text string) string { return " " + strings.Join(parse.Words(text), " ") + " " }
 	return text != "" && (equalNames(text, business) ||
 		strings.Contains(spaced(text), spaced(business)) || strings.HasPrefix(spaced(business), spaced(text)))
-}
-
-// withoutName removes a producer or refiner that would name the supplier on the ledger.
-func withoutName(o inquiry.Origin, supplier string) (_ inquiry.Origin, removed bool) {
-	if Names(o.Producer, supplier) {
-		o.Producer = ""
-		removed = true
-	}
-	if Names(o.Refiner, supplier) {
-		o.Refiner, o.RefinerID = "", ""
-		removed = true
-	}
-	return o, removed
 }
 
 func (st *Statement) body() *custodyv1.Attest {
@@ -451,7 +446,10 @@ func (s *Suppliers) replanAnswer(ctx context.Context, a *Answer) error {
 	if err := s.core.Sync(ctx); err != nil {
 		return err
 	}
-	materials, _, err := s.materialsToAnswer(a.Supplier)
+	materials, supplier, err := s.materialsToAnswer(a.Supplier)
+	if fault.CodeOf(err) == UnknownSupplier || err == nil && !equalNames(supplier, a.Supplier) {
+		return s.refuseStranded(a)
+	}
 	if err != nil {
 		return err
 	}
@@ -478,6 +476,25 @@ func (s *Suppliers) replanAnswer(ctx context.Context, a *Answer) error {
 	return nil
 }
 
+// refuseStranded returns the error for an answer whose supplier has no purchases any more.
+func (s *Suppliers) refuseStranded(a *Answer) error {
+	var items []ledger.ItemID
+	for _, st := range a.statements {
+		items = append(items, st.id.Item)
+	}
+	purchases, err := s.purchases.supplierPurchases(items...)
+	if err != nil {
+		return err
+	}
+	now := "NAME"
+	if at := slices.IndexFunc(items, func(item ledger.ItemID) bool { return purchases[item].Name != "" }); at >= 0 {
+		now = words.Quote(purchases[items[at]].Name)
+	}
+	return fault.New(UnknownSupplier, "", "your book no longer has a purchase from %.60q, so nothing was signed. "+
+		"If only the name has changed, import the answer again after: custody bought --of-supplier %s --supplier %s",
+		a.Supplier, words.Quote(a.Supplier), now)
+}
+
 func (a *Answer) keepFiles(tx *book.Tx) error {
 	for _, f := range a.files {
 		sum := sha256.Sum256(f.Data)
@@ -496,7 +513,7 @@ func (a *Answer) keepFiles(tx *book.Tx) error {
 func (a *Answer) title() string {
 	var said []string
 	for _, st := range a.statements {
-		origin, _ := withoutName(st.origin, a.Supplier)
+		origin, _ := a.ownNames.removeFrom(st.origin)
 		said = words.AppendOnce(said, words.Join(" ", st.name, origin.Of(st.name)))
 	}
 	return words.Join(", ", a.Supplier, words.Some(said, 3, "and"))

@@ -90,8 +90,13 @@ func (s *Suppliers) PlanReturned(ctx context.Context, r *Returned) (*Answer, err
 	if err != nil && fault.CodeOf(err) != UnknownSupplier { // its goods may have been given another one since
 		return nil, err
 	}
+	a, err := s.beginAnswer(supplier, r.file)
+	if err != nil {
+		return nil, err
+	}
+	a.ownNames = append(a.ownNames, r.Addressees...)
 	reader := &answerReader{
-		Answer: newAnswer(supplier, r.file), shop: s.shopCode(), requests: requests,
+		Answer: a, shop: s.shopCode(), requests: requests,
 		materials: map[records.PartPlace]*Material{}, replies: map[inquiry.Reference]*rowReply{},
 		asked: map[records.PartPlace]bool{}, invoices: map[[2]string]*rowReply{}, purchases: map[askedKey]*rowReply{},
 	}
@@ -123,6 +128,9 @@ func (s *Suppliers) PlanReturned(ctx context.Context, r *Returned) (*Answer, err
 	reader.old = kept.Name != "" && len(reader.Changes) == 0
 	if reader.old { // it must not renew a standing answer, or bring back one that was ended
 		reader.Standing = []StandingAnswer{}
+	}
+	for i, standing := range reader.Standing { // only this file may have the name in its title
+		reader.Standing[i].Origin, _ = ownNames(r.Addressees).removeFrom(standing.Origin)
 	}
 	return reader.Answer, err
 }

@@ -56,7 +56,10 @@ func (s *Suppliers) PlanTypedAnswer(ctx context.Context, t TypedAnswer) (*Answer
 	if err := checkFits(origin, chosen[0]); err != nil {
 		return nil, err
 	}
-	a := newAnswer(supplier, t.File)
+	a, err := s.beginAnswer(supplier, t.File)
+	if err != nil {
+		return nil, err
+	}
 	if err := s.loadParts(ctx, chosen); err != nil {
 		return nil, err
 	}
@@ -77,7 +80,7 @@ func (s *Suppliers) PlanTypedAnswer(ctx context.Context, t TypedAnswer) (*Answer
 // the goods that agree with it, so that exceptions can be typed first. If there are none, it is a second answer on all.
 func (t TypedAnswer) addStatements(a *Answer, origin inquiry.Origin, chosen []*Material) {
 	file := sha256.Sum256(t.File.Data)
-	public, _ := withoutName(origin, a.Supplier)
+	public, _ := a.ownNames.removeFrom(origin)
 	var others []*Statement
 	var answered []*Material
 	isResold := map[records.PartPlace]bool{}

@@ -43,7 +43,7 @@ func (a *Answer) weighUnlisted(st Statement, m *Material) {
 		a.Withheld = append(a.Withheld, Withheld{m, SaysGrown, unlisted + "the supplier says laboratory-grown"})
 		return
 	}
-	st.origin, _ = withoutName(st.origin, a.Supplier)
+	st.origin, _ = a.ownNames.removeFrom(st.origin)
 	st.Material = m
 	effect := summary.Preview(st.body(), *m.part)
 	switch {

@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
@@ -38,17 +39,24 @@ func (s *Suppliers) hideWork(gaps []*Material) (asked []askedGap, _ error) {
 		byPurchase[key] = append(byPurchase[key], m)
 		if m.isWorked() {
 			isWorked[key] = true
+		}
+		if m.isWorked() || m.stableLine > 0 {
 			items = append(items, m.purchased)
 		}
 	}
-	rows, err := s.book.RowsByID(items)
-	if err != nil {
+	rows, rowsErr := s.book.RowsByID(items)
+	isFixed, err := s.book.FixedItems()
+	if err := cmp.Or(rowsErr, err); err != nil {
 		return nil, err
 	}
 	for _, m := range gaps {
 		switch key := (askedKey{m.purchased, m.Name}); {
 		case !isWorked[key]:
-			asked = append(asked, askedGap{Material: m, about: m.id()})
+			shown := *m
+			if m.id().Item == m.purchased && !isFixed[m.purchased] { // a fix says that the registration was wrong
+				shown.Quantity = cmp.Or(s.deliveredQuantity(rows[m.purchased], m.stableLine), m.Quantity)
+			}
+			asked = append(asked, askedGap{Material: &shown, about: m.id()})
 		case m == byPurchase[key][0]:
 			asked = append(asked, s.askAboutPurchase(rows[m.purchased], byPurchase[key]))
 		}
@@ -56,6 +64,19 @@ func (s *Suppliers) hideWork(gaps []*Material) (asked []askedGap, _ error) {
 	// The order of the made goods' stock numbers would tell which purchases went into one piece.
 	slices.SortStableFunc(asked, func(a, b askedGap) int { return slices.Compare(a.order, b.order) })
 	return asked, nil
+}
+
+// deliveredQuantity returns a line of a single piece as the business registered it, before any repair, or "".
+// row may be nil.
+func (s *Suppliers) deliveredQuantity(row *book.Row, line uint32) string {
+	if row == nil || line == 0 || !s.core.IsMe(row.View.RegisteredBy) {
+		return ""
+	}
+	registered := row.View.GetRegistration()
+	if registered.GetCount() > 1 || int(line) > len(registered.GetBill()) {
+		return ""
+	}
+	return quantityOf(rules.Registered(row.ID, registered).Bill[line-1])
 }
 
 // askAboutPurchase returns the one row for the gaps of a purchase's material. row is nil if the book lacks the

@@ -93,10 +93,8 @@ func (s *Purchases) SetBought(items []ledger.ItemID, b Bought) error {
 	for _, item := range items {
 		edited = append(edited, purchases[item].Item) // a part shares the purchase of its lot
 	}
-	renamed, renamedErr := s.renamed(items, purchases, b)
-	notes, notesErr := s.mergeNotes(renamed, supplier)
-	dropped, err := s.dropRemarks(moved(items, purchases, b, renamed))
-	if err := cmp.Or(renamedErr, notesErr, err); err != nil {
+	notes, err := s.NotesOfEdit(items, purchases, b)
+	if err != nil {
 		return err
 	}
 	change := func(tx *book.Tx) {
@@ -113,7 +111,7 @@ func (s *Purchases) SetBought(items []ledger.ItemID, b Bought) error {
 	}
 	return s.book.Update(func(tx *book.Tx) error {
 		tx.LogEdits(b.Action, edited, func() { change(tx) })
-		tx.LogNotes(b.Action, append(notes, dropped...)...)
+		tx.LogNotes(b.Action, notes...)
 		return nil
 	})
 }

@@ -65,7 +65,7 @@ func (k keptAnswers) byLot(splits book.Splits) keptAnswers {
 
 // asKept returns a statement in the form in which the book keeps it.
 func (a *Answer) asKept(st *Statement, m *Material) book.ContraryAnswer {
-	o, _ := withoutName(st.origin, a.Supplier)
+	o, _ := a.ownNames.removeFrom(st.origin)
 	recorded := summary.Preview((&Statement{Material: m}).body(), *m.part).Record
 	return book.ContraryAnswer{
 		Material: summary.MaterialOf(m.part.Matter), Kind: o.Kind, Countries: o.Countries, Beside: listedAmong(o.Beside, *m.part),
@@ -116,7 +116,12 @@ func (a *Answer) dropContrary(st *Statement, m *Material) {
 		return
 	}
 	answer := a.asKept(st, m)
-	answers := slices.DeleteFunc(a.keptOn(st.id), func(old book.ContraryAnswer) bool { return sayTheSame(old, answer) })
+	answers := slices.DeleteFunc(a.keptOn(st.id), func(old book.ContraryAnswer) bool {
+		// The supplier may have been given one of these names since.
+		o, _ := a.ownNames.removeFrom(inquiry.Origin{Producer: old.Producer, Refiner: old.Refiner})
+		old.Producer, old.Refiner = o.Producer, o.Refiner
+		return sayTheSame(old, answer)
+	})
 	a.keep[st.id] = answers
 	if len(answers) == 0 && (answer.Grown || m.Said == book.SaidContrary) {
 		a.said[st.id] = ""
@@ -165,7 +170,10 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 		toFile[place] = slices.Concat(toFile[place], answers)
 	}
 	onLots := toFile.byLot(splits)
-	a := newAnswer(supplier)
+	a, err := s.beginAnswer(supplier)
+	if err != nil {
+		return nil, err
+	}
 	a.old = true
 	a.AsFindings = true
 	for _, m := range materials {
@@ -183,7 +191,9 @@ func (s *Suppliers) PlanFindings(ctx context.Context, supplier string, items ...
 			if _, err := hex.Decode(st.file[:], []byte(answer.File[:min(len(answer.File), 2*len(st.file))])); err != nil {
 				return nil, fault.New(book.BadBook, "", "private book %s: the answer on %s is damaged: %w", s.book.Path, m.Stock, err)
 			}
-			a.statements = append(a.statements, st)
+			if st.origin, _ = a.ownNames.removeFrom(st.origin); !st.origin.IsZero() {
+				a.statements = append(a.statements, st)
+			}
 		}
 	}
 	if len(a.statements) == 0 {

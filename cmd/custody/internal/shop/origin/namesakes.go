@@ -2,10 +2,16 @@ package origin
 
 import (
 	"cmp"
+	"context"
+	"maps"
 	"slices"
 	"strings"
+	"unicode"
+
+	"github.com/agnivade/levenshtein"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -16,7 +22,9 @@ import (
 var legalForms = strings.Fields("inc incorporated llc llp lp ltd limited co company corp corporation plc gmbh ag nv bv bvba sa srl spa pvt pte and")
 
 // businessKey is parse.Key without a leading "the" and the legal form.
-func businessKey(name string) string {
+func businessKey(name string) string { return strings.Join(businessWords(name), "") }
+
+func businessWords(name string) []string {
 	all := parse.Words(strings.ReplaceAll(name, ".", ""))
 	for len(all) > 1 && slices.Contains(legalForms, all[len(all)-1]) {
 		all = all[:len(all)-1]
@@ -24,11 +32,50 @@ func businessKey(name string) string {
 	if len(all) > 1 && all[0] == "the" {
 		all = all[1:]
 	}
-	return strings.Join(all, "")
+	return all
 }
 
 // MayBeSame reports whether two names differ at most in spelling and legal form.
 func MayBeSame(a, b string) bool { return businessKey(a) == businessKey(b) }
+
+// oddWords returns the only words in which two names differ, or nil. Numbers, and words as short as initials, tell
+// businesses apart, so they give nil too.
+func oddWords(a, b string) (x, y []rune) {
+	const lettersMin = 4
+	wordsA, wordsB := businessWords(a), businessWords(b)
+	if len(wordsA) != len(wordsB) {
+		return nil, nil
+	}
+	for i, word := range wordsA {
+		if word == wordsB[i] {
+			continue
+		}
+		x, y = []rune(word), []rune(wordsB[i])
+		isPlain := max(len(x), len(y)) >= lettersMin && !strings.ContainsFunc(word+wordsB[i], unicode.IsDigit)
+		if isPlain && slices.Equal(wordsA[i+1:], wordsB[i+1:]) {
+			return x, y
+		}
+		break
+	}
+	return nil, nil
+}
+
+// isRespelled is like MayBeSame, but also allows for two neighboring letters that are swapped.
+func isRespelled(a, b string) bool {
+	x, y := oddWords(a, b)
+	for i := range len(x) - 1 {
+		if slices.Equal(slices.Concat(x[:i], []rune{x[i+1], x[i]}, x[i+2:]), y) {
+			return true
+		}
+	}
+	return MayBeSame(a, b)
+}
+
+// mayBeMistyped reports whether two names differ in one letter, as those of two businesses can too.
+func mayBeMistyped(a, b string) bool {
+	x, y := oddWords(a, b)
+	return levenshtein.ComputeDistance(string(x), string(y)) == 1
+}
 
 // Namesake is a supplier's name that may be another spelling of the one with more purchases.
 type Namesake struct {
@@ -73,20 +120,50 @@ func (s *Purchases) renamed(items []ledger.ItemID, purchases map[ledger.ItemID]b
 	for _, item := range items {
 		p := purchases[item]
 		isEdited[p.Event] = true
-		if b.replaces(p.Name) && (b.Renames || MayBeSame(p.Name, b.Supplier)) {
+		if b.replaces(p.Name) && (b.Renames || isRespelled(p.Name, b.Supplier)) {
 			names = words.AppendOnce(names, p.Name)
 		}
 	}
 	if len(names) == 0 || b.Renames {
 		return names, nil
 	}
-	all, _, err := s.purchasesFrom(func(name string) bool { return MayBeSame(name, b.Supplier) })
+	all, _, err := s.purchasesFrom(func(name string) bool { return isRespelled(name, b.Supplier) })
 	for _, p := range all {
 		if !isEdited[p.Event] {
 			names = slices.DeleteFunc(names, func(name string) bool { return equalNames(name, p.Name) })
 		}
 	}
 	return names, err
+}
+
+// RenameAsked renames a supplier that has a request, and whose purchases have all been given another supplier since.
+// It reports whether former is such a supplier.
+func (s *Purchases) RenameAsked(former, supplier string) (bool, error) {
+	requests, requestsErr := requestNote.All(s.book)
+	latest, first, err := s.purchasesFrom(func(name string) bool { return equalNames(name, former) || equalNames(name, supplier) })
+	if err := cmp.Or(requestsErr, err); err != nil {
+		return false, err
+	}
+	purchases := slices.Concat(slices.Collect(maps.Values(latest)), slices.Collect(maps.Values(first)))
+	hasPurchases := func(name string) bool {
+		return slices.ContainsFunc(purchases, func(p book.Trade) bool { return equalNames(p.Name, name) })
+	}
+	wasAsked := slices.ContainsFunc(slices.Collect(maps.Values(requests)), func(r storedRequest) bool { return equalNames(r.Supplier, former) })
+	if !wasAsked || hasPurchases(former) {
+		return false, nil
+	}
+	if !hasPurchases(supplier) {
+		return false, fault.New(UnknownSupplier, "", "your book has no purchase from %.60q or from %.60q", former, supplier)
+	}
+	notes, err := s.mergeNotes([]string{words.OneLine(former)}, words.OneLine(supplier))
+	if err != nil {
+		return false, err
+	}
+	_, action := s.core.Planner.BeginAction(context.Background(), book.EditAction, "")
+	return true, s.book.Update(func(tx *book.Tx) error {
+		tx.LogNotes(action, notes...)
+		return nil
+	})
 }
 
 // mergeNotes returns the notes that give a supplier all that the book has under its former names.
@@ -140,6 +217,7 @@ func (s *Purchases) mergeNotes(former []string, supplier string) (notes []book.N
 		declarant = cmp.Or(declarant, declarants[old])
 		keeps = keeps || keepsLabels[old]
 		ids = slices.Concat(ids, formerIDs[old], []string{old})
+		notes = append(notes, formerNameNote.Note(old, formerName{name}))
 	}
 	if address != emails[id].Address {
 		notes = append(notes, EmailNote(supplier, address))

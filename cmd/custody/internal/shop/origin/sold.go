@@ -187,7 +187,7 @@ func (a *Answer) findDivided(materials []*Material, byID map[records.PartPlace]*
 			if whole := byID[lot]; whole != nil && whole.part != nil && haveSameSources(*m.part, *whole.part) {
 				continue
 			}
-			ofLot, _ = withoutName(ofLot, a.Supplier)
+			ofLot, _ = a.ownNames.removeFrom(ofLot)
 			if effect := summary.Preview((&Statement{Material: m, origin: ofLot}).body(), *m.part); len(effect.Concerns) > 0 {
 				a.divided[lot] = true
 			}

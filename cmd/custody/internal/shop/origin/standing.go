@@ -97,7 +97,10 @@ func (s *Suppliers) PlanStanding(ctx context.Context, supplier string) (*Answer,
 	if err := s.loadParts(ctx, gone); err != nil { // only the ledger knows whether those are still gaps
 		return nil, err
 	}
-	a := newAnswer(supplier)
+	a, err := s.beginAnswer(supplier)
+	if err != nil {
+		return nil, err
+	}
 	a.old = true
 	sums := map[string][sha256.Size]byte{}
 	for _, m := range materials {

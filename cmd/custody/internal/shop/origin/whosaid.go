@@ -138,9 +138,13 @@ func (s *Purchases) warnOfEarlierAnswers(moved map[ledger.ItemID]book.Trade) (wa
 	return warnings, nil
 }
 
-// NotesOfMove returns the notes that SetBought would write if it gave one purchase to a supplier.
-func (s *Purchases) NotesOfMove(p book.Trade, supplier string) ([]book.Note, error) {
-	return s.dropRemarks(moved([]ledger.ItemID{p.Item}, map[ledger.ItemID]book.Trade{p.Item: p}, Bought{Supplier: supplier}, nil))
+// NotesOfEdit returns the notes that go with giving items a supplier: those of a rename, or those of a move.
+// purchases has what the items had before the edit.
+func (s *Purchases) NotesOfEdit(items []ledger.ItemID, purchases map[ledger.ItemID]book.Trade, b Bought) ([]book.Note, error) {
+	renamed, renamedErr := s.renamed(items, purchases, b)
+	notes, notesErr := s.mergeNotes(renamed, words.OneLine(b.Supplier))
+	dropped, err := s.dropRemarks(moved(items, purchases, b, renamed))
+	return append(notes, dropped...), cmp.Or(renamedErr, notesErr, err)
 }
 
 // dropRemarks returns the notes that forget that the earlier supplier of moved goods did not know an origin, or has

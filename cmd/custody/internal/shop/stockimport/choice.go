@@ -148,6 +148,11 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 	usual := !ofOthers && !c.match.outdated
 	switch {
 	case k.State != book.InStock:
+		// Loose stones keep their purchase when they are set, split or sold. A row of jewelry may be a new delivery.
+		isOwnStone := k.lot == nil && !k.archived
+		if isOwnStone && has(Difference.isOfSource) && !has(func(d Difference) bool { return d.isOfGoods() && !d.Fixed }) {
+			c.offer(Correction, !ofOthers && (k.isSet || k.wasSplit)) // sold stones may have been bought again
+		}
 	case has(func(d Difference) bool { return d.isOfGoods() && d.Update == "" }):
 		parts := compareParts(row, k.goods(), k)
 		c.fix, c.joined = parts.fix, parts.joined

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -49,6 +50,7 @@ func (s *Service) PlanCorrections(ctx context.Context, i *Import) (*Corrections,
 		warnings: itemWarnings{labels: map[itemWarning][]string{}, at: map[itemWarning]int{}},
 	}
 	i.corrections = all
+	edits := newSuppliers{}
 	for _, c := range i.Plan.Choosable() {
 		if c.Choice != Correction {
 			continue
@@ -61,6 +63,7 @@ func (s *Service) PlanCorrections(ctx context.Context, i *Import) (*Corrections,
 			continue
 		}
 		all.planned[c.Place] = fixes
+		edits.add(c)
 		var questions []string
 		for _, one := range fixes {
 			questions = append(questions, one.batch.Action.Question)
@@ -71,8 +74,9 @@ func (s *Service) PlanCorrections(ctx context.Context, i *Import) (*Corrections,
 		}
 	}
 	err := s.planSales(ctx, i.Plan, all)
-	all.Warnings = all.warnings.joined
-	return all, err
+	answers, answersErr := s.warnOfEarlierAnswers(edits)
+	all.Warnings = append(all.warnings.joined, answers...)
+	return all, cmp.Or(err, answersErr)
 }
 
 func (all *Corrections) noteWarnings(b *planning.Batch, label string) {
@@ -169,26 +173,70 @@ func (all *Corrections) refuse(c *Change, err error) error {
 	return nil
 }
 
-// notesOfNewSupplier returns the notes that a row brings if it gives its goods another supplier.
-func (s *Service) notesOfNewSupplier(c *Change) ([]book.Note, error) {
-	if !slices.ContainsFunc(c.Differences, Difference.isOfSource) {
-		return nil, nil
+// newSuppliers has the purchases that rows give another supplier, as they were, by that supplier and by item.
+type newSuppliers map[string]map[ledger.ItemID]book.Trade
+
+func (all newSuppliers) add(c *Change) {
+	if !slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Field == Supplier && d.Was != "" }) {
+		return
 	}
-	return origin.NewPurchases(s.core).NotesOfMove(*c.match.item.purchase, c.row.Purchase.Supplier)
+	p, supplier := c.match.item.purchase, c.row.Purchase.Supplier
+	if all[supplier] == nil {
+		all[supplier] = map[ledger.ItemID]book.Trade{}
+	}
+	all[supplier][p.Item] = *p
 }
 
-func (s *Service) commitCorrections(ctx context.Context, i *Import, action *book.Action, r *Result) error {
+// warnOfEarlierAnswers names the goods that would keep an answer of their earlier supplier.
+func (s *Service) warnOfEarlierAnswers(edits newSuppliers) (all []business.Warning, _ error) {
+	purchases := origin.NewPurchases(s.core)
+	for _, supplier := range slices.Sorted(maps.Keys(edits)) {
+		edit := origin.Bought{Supplier: supplier}
+		affected, affectedErr := purchases.Affected(slices.Collect(maps.Keys(edits[supplier])), edit)
+		warnings, err := purchases.Overwritten(affected, edit)
+		if err := cmp.Or(affectedErr, err); err != nil {
+			return nil, err
+		}
+		for _, w := range warnings {
+			if w.Code == origin.EarlierAnswer {
+				w.Routine = true
+				all = append(all, w)
+			}
+		}
+	}
+	return all, nil
+}
+
+// noteNewSuppliers has requests and answers follow a respelled supplier, and drops the remarks of a replaced one.
+func (s *Service) noteNewSuppliers(action *book.Action, edits newSuppliers) error {
+	for _, supplier := range slices.Sorted(maps.Keys(edits)) {
+		items := slices.Collect(maps.Keys(edits[supplier]))
+		notes, err := origin.NewPurchases(s.core).NotesOfEdit(items, edits[supplier], origin.Bought{Supplier: supplier})
+		if err != nil {
+			return err
+		}
+		if err := s.book.Update(func(t *book.Tx) error {
+			t.LogNotes(action, notes...)
+			return nil
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Service) commitCorrections(ctx context.Context, i *Import, action *book.Action, r *Result) (err error) {
 	all := i.corrections
-	defer func() { r.NotCorrected = all.Impossible }()
+	edits := newSuppliers{}
+	defer func() {
+		r.NotCorrected = all.Impossible
+		err = cmp.Or(err, s.noteNewSuppliers(action, edits))
+	}()
 	fixed := map[ledger.ItemID]bool{}
 	for _, c := range i.Plan.Choosable() {
 		fixes, planned := all.planned[c.Place]
 		if !planned {
 			continue
-		}
-		notes, err := s.notesOfNewSupplier(c)
-		if err != nil {
-			return err
 		}
 		steps, signErr := s.signRowFixes(ctx, fixes, fixed)
 		if err := s.book.Update(func(t *book.Tx) error {
@@ -198,7 +246,6 @@ func (s *Service) commitCorrections(ctx context.Context, i *Import, action *book
 					first, steps = steps[0], steps[1:]
 				}
 				i.Plan.NoteCorrection(t, action, c, first)
-				t.LogNotes(action, notes...)
 			}
 			t.Log(action, steps...)
 			return nil
@@ -207,6 +254,7 @@ func (s *Service) commitCorrections(ctx context.Context, i *Import, action *book
 		}
 		if signErr == nil {
 			r.Corrected++
+			edits.add(c)
 		} else if err := all.refuse(c, signErr); err != nil {
 			return err
 		}

@@ -53,6 +53,7 @@ type known struct {
 	count                       uint32
 	purchase                    *book.Trade
 	sent                        uint64 // micrograms that members took, while the rest kept its id
+	isSet                       bool   // in a piece
 	wasSplit                    bool   // a part was taken off it, or it was replaced by its parts
 	registeredCount             uint32 // see addRegisteredCounts
 	details                     string // only of jewelry, metal and goods with a purchase
@@ -139,7 +140,7 @@ func newIndex(b *book.Book, secret []byte) (*index, error) {
 			ID: item.ID, sealed: line != "", Stock: item.Stock, Price: item.Price.String(), standing: shared, encoded: item.Goods,
 			stockKey: stockKey(item.Stock), report: typedgoods.ReportOf(goods), reference: string(goods.Reference),
 			notes: hashNotes(item.Private), traits: traitsOf(goods, item.Name), wrong: earlier, setLines: setLines,
-			count: max(goods.Count, 1), purchase: purchases[item.ID], name: item.Name, serial: serialAsStock(item.Stock, goods),
+			isSet: isSet[item.ID], count: max(goods.Count, 1), purchase: purchases[item.ID], name: item.Name, serial: serialAsStock(item.Stock, goods),
 		}
 		if k.traits.name != 0 || k.purchase != nil {
 			k.details = item.Details

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
@@ -111,4 +113,85 @@ func TestNoteOnMadeGoodsHidesNoSupplier(t *testing.T) {
 	ring := b.SetInPiece(b.buy("D", "Rho", polishedDiamond+"form=single mass=1ct"), UnweighedGold).Item
 	Must(0, b.Fresh().Purchases.SetBought([]ledger.ItemID{ring}, origin.Bought{Supplier: Castings}))
 	WantEqual(t, "of a ring", declaredSuppliers(t, b.Shop, ring), "[Example Castings none 0 Rho none 0]")
+}
+
+func TestNoNameOfASupplierIsPublished(t *testing.T) {
+	s := newShop(t)
+	rings := s.BuyRings("Delta Metals Ltd", "R", 1)
+	request := s.Ask("Delta Metals Ltd").Set(3, "Source", "recycled")
+	for _, name := range []string{"Sigma Alloys", "Omega Works"} {
+		Must(0, s.Purchases.SetBought(rings, origin.Bought{Supplier: name, Renames: true}))
+	}
+	for refiner, isPublic := range map[string]bool{
+		"Delta Metals": false, "Delta Metals Inc": false, "Sigma": false, "Omega Wroks": false, "Omega Work": false,
+		"Beta Metals": true, "Delta Refinery": true,
+	} {
+		a := Must(s.PlanTable(request.Set(3, "Refiner", refiner)))
+		WantEqual(t, refiner+" is public", a.Changes[0].Origin != "recycled", isPublic)
+	}
+	typed := Must(s.Supplier.PlanTypedAnswer(t.Context(), origin.TypedAnswer{
+		Supplier: "Omega Works", Material: "gold", Reply: inquiry.Reply{Source: "recycled", Refiner: "Sigma Alloys"}, File: Letter,
+	}))
+	WantEqual(t, "a typed answer", typed.Changes[0].Origin, "recycled")
+}
+
+func TestNameInTheTitleOfAnAnswerIsNotPublished(t *testing.T) {
+	s := newShop(t)
+	s.BuyRings(Castings, "R", 1)
+	text := "Where did these materials come from? A request from Example Shop to Delta Metals\n"
+	for _, row := range s.Ask(Castings).Set(3, "Source", "recycled").Set(3, "Refiner", "Delta Metals") {
+		text += `"` + strings.Join(row, `","`) + "\"\n"
+	}
+	returned := Must(origin.ReadReturned(book.File{Name: "answer.csv", Data: []byte(text)}, ""))
+	WantEqual(t, "origin", Must(s.Supplier.PlanReturned(t.Context(), returned)).Changes[0].Origin, "recycled")
+}
+
+func stoneFrom(supplier string) string {
+	return "Stock #,Carat,Nature,Supplier,Invoice No\nD-1,1.0,natural," + supplier + ",B1\n"
+}
+
+func TestAnswerOutlastsAListThatCorrectsItsSupplier(t *testing.T) {
+	for name, follows := range map[string]bool{"Beta Gmes": true, "Beta Gems Ltd": true, "Wrong Gems": false, "Beta": false} {
+		t.Run(name, func(t *testing.T) {
+			s := newStore(t)
+			s.imports(stoneFrom(name))
+			request := s.Ask(name).Set(1, "Country of mining", "Russia")
+			s.imports(stoneFrom("Beta Gems"), stockimport.Correction)
+			if !follows {
+				err := s.Supplier.CommitAnswer(t.Context(), Must(s.PlanTable(request)), false)
+				WantEqual(t, "refusal of "+name, fault.CodeOf(err), origin.UnknownSupplier)
+			}
+			WantEqual(t, name+" needs a rename", Must(s.Purchases.RenameAsked(name, "Beta Gems")), !follows)
+			WantEqual(t, "origins recorded for "+name, s.RecordAnswer(s.PlanTable(request)).Recorded, 1)
+		})
+	}
+}
+
+func TestListCorrectsTheSupplierOfASetStone(t *testing.T) {
+	s := newStore(t)
+	s.imports(stoneFrom("Wrong Gems"))
+	s.RecordAnswer(s.PlanTable(s.Ask("Wrong Gems").Set(1, "Country of mining", "Canada")))
+	stone := Must(s.Holdings.ResolveItem(t.Context(), "D-1"))
+	s.SetInPiece(stock.Target{Item: stone}, UnweighedGold)
+	s.Fresh()
+
+	i := s.plan(stoneFrom("Right Gems"))
+	i.Plan.ChooseForAll(stockimport.Correction)
+	warnings := Must(s.Intake.PlanCorrections(t.Context(), i)).Warnings
+	if len(warnings) != 1 || warnings[0].Code != origin.EarlierAnswer {
+		t.Errorf("warnings %v, want one of the earlier answer", warnings)
+	}
+	Must(s.Intake.CommitImport(t.Context(), i, stockimport.ImportOptions{}))
+	WantEqual(t, "purchases", fmt.Sprint(Must(s.Purchases.BoughtFrom("Right Gems", "B1"))), fmt.Sprint([]ledger.ItemID{stone}))
+}
+
+func TestRequestShowsARepairedPieceAsDelivered(t *testing.T) {
+	b := newBench(t)
+	ring := b.buy("J-1", Castings, "form=piece", "gold 14k 4g", polishedDiamond+"mass=0.8ct count=8")
+	b.Do(b.Workshop.PlanReplacement(t.Context(), ring, workshop.Replacement{
+		Count: 1, Old: workshop.Lost, Supplies: workshop.Supplies{Add: []string{polishedDiamond + "mass=0.1ct"}},
+	}))
+	request := b.Ask(Castings)
+	WantEqual(t, "quantity", request[2][slices.Index(request[0], "Quantity")], "8 stones, 0.8 ct")
+	WantEqual(t, "origins recorded", b.RecordAnswer(b.PlanTable(request.Set(2, "Country of mining", "Canada"))).Recorded, 1)
 }

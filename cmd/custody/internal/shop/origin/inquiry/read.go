@@ -38,6 +38,8 @@ type Table struct {
 	Damaged []Answered
 	// Askers has what the title may give as the asker's name, since a name can have the word "to" in it.
 	Askers []string
+	// Addressees is like Askers for the name of the supplier.
+	Addressees []string
 	// EncodingNote is that of a sheet that is not Unicode. The user must get to see it.
 	EncodingNote string
 }
@@ -76,7 +78,7 @@ func ReadTable(content []byte, encoding string) (t Table, err error) {
 	return t, nil
 }
 
-func (t *Table) addAskers(title string) {
+func (t *Table) addNames(title string) {
 	const askersMax = 8
 	names, isTitle := strings.CutPrefix(cellText(title), titleStart)
 	for at := len(names); isTitle && len(t.Askers) < askersMax; {
@@ -84,6 +86,10 @@ func (t *Table) addAskers(title string) {
 			break
 		}
 		t.Askers = append(t.Askers, names[:at])
+		t.Addressees = append(t.Addressees, names[at+len(" to "):])
+	}
+	if name, isTitle := strings.CutPrefix(cellText(title), titleWithoutAsker); isTitle {
+		t.Addressees = append(t.Addressees, name)
 	}
 }
 
@@ -124,7 +130,7 @@ func (t *Table) addSheet(s *sheet.Sheet) error {
 		}
 		isHeading := parse.Key(a.Countries) == parse.Key(headerCountries) || row.Line <= header.Line && a.Reference == Reference{}
 		if isHeading {
-			t.addAskers(row.Cell(0))
+			t.addNames(row.Cell(0))
 		} else if a.isFilled() || a.Reference != (Reference{}) {
 			t.Rows = append(t.Rows, a)
 		} else if a.Stock != "" && a.Material != "" {

@@ -22,7 +22,10 @@ const (
 )
 
 // titleStart is followed by the asker's name, " to " and the supplier's.
-const titleStart = "Where did these materials come from? A request from "
+const (
+	titleStart        = "Where did these materials come from? A request from "
+	titleWithoutAsker = "Where did these materials come from? A request to "
+)
 
 const ownRecords = "If you keep your records with the program Custody, import this file there: it replies for you."
 
@@ -33,7 +36,7 @@ func (r Request) instructions() []string {
 			"Only the declaration that came with it has all origins, stops and warnings. In the program Custody, import the e-mail or the .zip file.",
 		}
 	}
-	title := "Where did these materials come from? A request to " + r.Supplier
+	title := titleWithoutAsker + r.Supplier
 	if r.Shop != "" {
 		title = titleStart + r.Shop + " to " + r.Supplier
 	}
