@@ -93,6 +93,8 @@ type Purchase struct {
 	SaidUnknown bool `json:"said_unknown,omitempty"`
 	// AnsweredByOther says that the answer on record about the material is not this supplier's.
 	AnsweredByOther bool `json:"answered_by_other,omitempty"`
+	// AnsweredLater says that the supplier answered after the goods had changed, so that their summary lacks the answer.
+	AnsweredLater bool `json:"answered_later,omitempty"`
 }
 
 const standInPrefix = "Supplier "

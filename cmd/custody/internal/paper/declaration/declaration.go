@@ -322,8 +322,9 @@ type Supplier struct {
 	Unknown   int    `json:"unknown_origin"`
 	Text      string `json:"text"`
 
-	replied     bool // if only with the name of a refiner
-	saidUnknown bool
+	replied       bool // if only with the name of a refiner
+	saidUnknown   bool
+	answeredLater bool
 }
 
 // Statement is a form of package paper for all goods that it applies to.

@@ -132,6 +132,7 @@ func suppliers(items []*Item, own Declarant, rulesVersion uint32) []*Supplier {
 
 // count leaves out a material whose origin is on record from somebody else: nobody asks the supplier for it.
 func (s *Supplier) count(m *Material, from Purchase) {
+	s.answeredLater = s.answeredLater || from.AnsweredLater
 	switch {
 	case m.Disputed, m.hasContraryReply:
 		s.Disputed++
@@ -151,6 +152,9 @@ func (s *Supplier) count(m *Material, from Purchase) {
 
 func (s *Supplier) conclude() {
 	switch {
+	case s.answeredLater:
+		s.Answer, s.Text = "part", "answered after the goods had changed, according to the declarant; the totals lack that answer"
+		return
 	case s.Materials == 0:
 		s.Answer, s.Text = "not-needed", "no answer on record, and no origin is missing"
 		return

@@ -144,11 +144,12 @@ func (w *issuer) shipped(id ledger.ItemID) *Proof {
 	return must(New(own, []*Batch{must(ExtractSummaries(w.summaries(id)))}))
 }
 
-// answeredByOther declares a ring whose supplier is not the one that answered for its gold.
-func (w *issuer) answeredByOther(ring ledger.ItemID) *Proof {
+// bought declares a ring with the declarant's word on the purchase of its gold.
+func (w *issuer) bought(ring ledger.ItemID, gold Purchase) *Proof {
+	gold.Supplier = "Supplier 1"
 	own := Declarant{
 		Heading: Heading{Party: w.shop.ID.String()},
-		Bought:  map[string]map[int][]Purchase{ring.String(): {0: {{Supplier: "Supplier 1", AnsweredByOther: true}}}},
+		Bought:  map[string]map[int][]Purchase{ring.String(): {0: {gold}}},
 	}
 	return must(New(own, []*Batch{must(ExtractSummaries(w.summaries(ring)))}))
 }
@@ -404,6 +405,7 @@ func writeVectors(t *testing.T) {
 	w.edition = provenance.Edition3
 	add("as-shipped-version-3", changed.String(), w.endorsedAs(signed.Outdated, w.shipped(changed)))
 	w.edition = provenance.Newest
-	add("answered-by-other", "signed", fileOf(w.signed(w.answeredByOther(changed)), ArchiveFile))
+	add("answered-by-other", "signed", fileOf(w.signed(w.bought(changed, Purchase{AnsweredByOther: true})), ArchiveFile))
+	add("answered-later", "signed", fileOf(w.signed(w.bought(changed, Purchase{AnsweredLater: true})), ArchiveFile))
 	write("vectors.json", append(must(json.MarshalIndent(vectors, "", " ")), '\n'))
 }

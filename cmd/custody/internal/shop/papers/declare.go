@@ -391,7 +391,7 @@ func (s *Service) addOwnWord(
 	}
 	finder := &purchaseFinder{
 		views: views{core: s.core}, splits: splits, purchases: s.core.Lineage.NewPurchaseCache(splits),
-		answerers: answerers, withMembers: named, asArrived: goods.changedSinceArrival(),
+		answerers: answerers, withMembers: named, asArrived: goods.changedSinceArrival(), laterNews: goods.laterNews,
 	}
 	describe := func(t partPurchase) declaration.Purchase {
 		if t.WithMember() {
@@ -400,6 +400,7 @@ func (s *Service) addOwnWord(
 		p := suppliers.purchase(t.Trade, s.core.Now().Location())
 		p.Member = t.WithMember()
 		p.AnsweredByOther = t.answeredByOther
+		p.AnsweredLater = t.answeredLater
 		p.SaidUnknown = unknown[t.Item.String()]
 		return p
 	}

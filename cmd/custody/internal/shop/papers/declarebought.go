@@ -24,13 +24,15 @@ type purchaseFinder struct {
 	answerers   *origin.Answerers
 	withMembers bool
 	asArrived   map[ledger.ItemID]changedLine // the lines whose summaries are from before the business changed them
-	sources     sync.Map                      // of func() ([]ledger.ItemID, error), by item
+	laterNews   map[ledger.ItemID]laterNews
+	sources     sync.Map // of func() ([]ledger.ItemID, error), by item
 }
 
 // partPurchase is a purchase that went into one part of a summary.
 type partPurchase struct {
 	book.Trade
 	answeredByOther bool // see declaration.Purchase
+	answeredLater   bool // likewise
 }
 
 // ofPart returns a purchase for a part. past has the part's item first, and then the items that it came from.
@@ -39,7 +41,7 @@ func (f *purchaseFinder) ofPart(t book.Trade, past []ledger.ItemID, part declara
 	if part.Derived || line > 0 && f.core.Book.HasLostLine(past[0]) { // the answers may have other line numbers
 		line = 0
 	}
-	return partPurchase{t, !t.WithMember() && f.answerers.IsAnothers(t.Name, past, line)}
+	return partPurchase{Trade: t, answeredByOther: !t.WithMember() && f.answerers.IsAnothers(t.Name, past, line)}
 }
 
 // withLots returns an item and the lots that it was split off, the latest first.
@@ -75,7 +77,9 @@ func (f *purchaseFinder) addTo(
 	for i, parts := range found {
 		byPart := map[int][]declaration.Purchase{}
 		for n, trades := range parts {
+			answeredOn := f.laterNews[all[i].Item].answeredOn[n]
 			for _, t := range trades {
+				t.answeredLater = len(answeredOn) > 0 && !t.WithMember() && !f.answerers.IsAnothers(t.Name, answeredOn, 0)
 				if p := describe(t); !slices.Contains(byPart[n], p) {
 					byPart[n] = append(byPart[n], p)
 				}

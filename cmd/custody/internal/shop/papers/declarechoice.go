@@ -61,7 +61,7 @@ func (c *selection) cutOffsOf(lines []ledger.ItemID) map[ledger.ItemID]uint64 {
 }
 
 // chooseLines returns the items that were shipped under the invoice or memo of a request. It returns nil if the request
-// does not name exactly one; choose then finds the goods, or says what is wrong.
+// names none; choose then finds the goods, or says what is wrong.
 func (s *Service) chooseLines(r DeclareRequest) (*selection, error) {
 	c := &selection{asShipped: true, lines: map[ledger.ItemID]shipping.InvoiceLine{}}
 	partial, err := book.PartialInvoice.Get(s.book, words.Lower(r.Sale))
@@ -74,7 +74,9 @@ func (s *Service) chooseLines(r DeclareRequest) (*selection, error) {
 	case r.Sale != "" || r.Invoice != "":
 		err = s.chooseInvoice(c, r)
 	}
-	if err != nil && (r.For.IsCustoms() || book.IsFailedRead(err)) {
+	code := fault.CodeOf(err)
+	todayWillDo := !r.For.IsCustoms() && (code == business.NothingToDeclare || code == business.CarriedOver)
+	if err != nil && !todayWillDo {
 		return nil, err
 	}
 	if err != nil || len(c.ids) == 0 {

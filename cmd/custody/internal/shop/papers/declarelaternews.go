@@ -17,6 +17,8 @@ type laterNews struct {
 	concerns     summary.Concerns // stops and findings
 	isDocumented bool             // later documents give other facts
 	countries    []string         // of origin, which only those documents name
+	// answeredOn has, by index of a shipped part, the items that got a supplier's answer about it.
+	answeredOn map[int][]ledger.ItemID
 }
 
 // addConcerns adds the stops and findings of a part or product that the summary of the line lacks.
@@ -36,11 +38,13 @@ func (n *laterNews) addDocuments(now, then *summary.Summary) {
 	n.isDocumented = true
 	known := countriesOfOrigin(then)
 	for _, country := range slices.Sorted(maps.Keys(countriesOfOrigin(now))) {
-		if !known[country] && !slices.Contains(n.countries, country) {
-			n.countries = append(n.countries, country)
+		if !known[country] {
+			n.addCountry(country)
 		}
 	}
 }
+
+func (n *laterNews) addCountry(country string) { n.countries = words.AppendOnce(n.countries, country) }
 
 func countriesOfOrigin(s *summary.Summary) map[string]bool {
 	all := map[string]bool{}

@@ -81,6 +81,13 @@ func (s shippedGoods) compareWithToday(ctx context.Context, c *selection) error 
 				if id != line {
 					news.addConcerns(now, earlier[line].Body)
 				}
+				documents, err := s.laterDocuments(ctx, c, line, id, earlier[line].Body, now)
+				if err != nil {
+					return err
+				}
+				for _, document := range documents {
+					news.addLaterDocument(document, earlier[line].Body)
+				}
 				if !contradicts(now, then, laterWork{}) {
 					continue
 				}
@@ -92,11 +99,13 @@ func (s shippedGoods) compareWithToday(ctx context.Context, c *selection) error 
 				case work.restated:
 					restated = append(restated, line)
 				case !work.reworked && !c.isSale():
-					documented = append(documented, line)
 					news.addDocuments(now, then)
 				}
 			}
 			c.laterNews[line] = news
+			if news.isDocumented {
+				documented = append(documented, line)
+			}
 		}
 	}
 	if len(restated) > 0 {
@@ -201,13 +210,26 @@ func contradicts(now, then *summary.Summary, work laterWork) bool {
 	hasNewPart := slices.ContainsFunc(now.Parts, func(later summary.Part) bool {
 		return !slices.ContainsFunc(then.Parts, func(shipped summary.Part) bool { return isSameMaterial(later, shipped, work) })
 	})
+	if work.reworked { // a rework adds or removes parts, but a restated part is both new and lacking
+		return hasNewPart && hasUnmatchedPart(then.Parts, now.Parts, work)
+	}
 	lacksPart := slices.ContainsFunc(then.Parts, func(shipped summary.Part) bool {
 		return !slices.ContainsFunc(now.Parts, func(later summary.Part) bool { return isSameMaterial(later, shipped, work) })
 	})
-	if work.reworked { // a rework adds or removes parts, but a restated part is both new and lacking
-		return hasNewPart && lacksPart
-	}
 	return hasNewPart || lacksPart
+}
+
+// hasUnmatchedPart reports whether a shipped part lacks a later part of its own. Two equal parts need two.
+func hasUnmatchedPart(shipped, later []summary.Part, work laterWork) bool {
+	later = slices.Clone(later)
+	for _, part := range shipped {
+		at := slices.IndexFunc(later, func(p summary.Part) bool { return isSameMaterial(p, part, work) })
+		if at < 0 {
+			return true
+		}
+		later = slices.Delete(later, at, at+1)
+	}
+	return false
 }
 
 func isSameMaterial(later, shipped summary.Part, work laterWork) bool {

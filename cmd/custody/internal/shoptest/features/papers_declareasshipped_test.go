@@ -468,6 +468,71 @@ func TestAnswerAfterWorkReachesTheInvoice(t *testing.T) {
 	wantLaterNews(t, d, lot.Item, "Russia")
 }
 
+func TestAnswerAfterBenchWorkIsAboutTheShippedStone(t *testing.T) {
+	t.Parallel()
+	const stone = diamond + "mass=1.2ct"
+	size := func(b *bench) {
+		b.do(b.Fresh().Workshop.PlanSizing(b.t.Context(), b.item("J"), workshop.Sizing{Less: mass("0.2g")}))
+	}
+	replace := func(old workshop.Disposal) func(*bench) {
+		return func(b *bench) {
+			b.buy("NEW", "Example Gems", diamond+"mass=1ct origin=AO")
+			r := workshop.Replacement{Stone: "2", Old: old, Supplies: b.pick("NEW")}
+			b.do(b.Fresh().Workshop.PlanReplacement(b.t.Context(), b.item("J"), r))
+		}
+	}
+	split := func(b *bench) {
+		b.do(b.Fresh().Workshop.PlanTake(b.t.Context(), b.item("J").Item, &custodyv1.Portion{Count: 20}, business.Label{}))
+	}
+	answer := func(b *bench) {
+		typed := origin.TypedAnswer{Supplier: Castings, Material: "diamond", Reply: inquiry.Reply{Countries: "Russia"}, ByPhone: true}
+		b.RecordAnswer(b.Fresh().Supplier.PlanTypedAnswer(b.t.Context(), typed))
+	}
+	ring := []string{"form=piece", "gold 14k 4g", stone}
+	twoStones := append(slices.Clone(ring), diamond+"mass=0.5ct")
+	for name, c := range map[string]struct {
+		goods []string
+		steps []func(*bench)
+	}{
+		"sized":                 {ring, []func(*bench){size, answer}},
+		"other stone replaced":  {twoStones, []func(*bench){replace(workshop.Broken), answer}},
+		"taken out":             {ring, []func(*bench){replace(workshop.Kept), answer}},
+		"broken after answered": {ring, []func(*bench){size, answer, replace(workshop.Broken)}},
+		"split":                 {[]string{diamond + "count=100 mass=2ct"}, []func(*bench){split, answer}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := newBench(t)
+			line := b.buy("J", Castings, c.goods[0], c.goods[1:]...).Item
+			for _, step := range c.steps {
+				step(b)
+			}
+			d := b.declare(papers.DeclareRequest{Invoice: "INV-J", For: declaration.US})
+			wantLaterNews(t, d, line, "Russia")
+			WantText(t, d.Suppliers[0].Text, "answered after")
+			WantEqual(t, "names the origin of a later stone", strings.Contains(d.Items[0].Own.Name, "Angola"), false)
+			Must(verifyArchive(b.Shop, fileOf(d.Proof, declaration.ArchiveFile)))
+		})
+	}
+	t.Run("one of two stones corrected", func(t *testing.T) {
+		b := newBench(t)
+		b.buy("J", Castings, twoStones[0], twoStones[1:]...)
+		size(b)
+		b.fixValue(b.item("J").Item, "2.origin", "RU")
+		b.wantRefusal(papers.DeclareRequest{Invoice: "INV-J", For: declaration.US}, papers.NotAsShipped)
+	})
+}
+
+func TestInvoiceNumberOfTwoSuppliersIsRefused(t *testing.T) {
+	b := newBench(t)
+	b.buy("J", Castings, diamond+"mass=1ct")
+	other := b.buy("K", "Example Gems", diamond+"mass=1ct").Item
+	Must(0, b.Fresh().Purchases.SetBought([]ledger.ItemID{other}, origin.Bought{Invoice: "INV-J"}))
+	for _, to := range []declaration.Destination{"", declaration.Customer, declaration.US} {
+		b.wantRefusal(papers.DeclareRequest{Invoice: "INV-J", For: to}, fault.Invalid)
+		WantEqual(t, "items", len(b.declare(papers.DeclareRequest{Invoice: "INV-J", Supplier: Castings, For: to}).Items), 1)
+	}
+}
+
 func TestSentInvoiceIgnoresWhatTheBuyerDid(t *testing.T) {
 	sent := papers.DeclareRequest{Sale: "INV-0001", For: declaration.US, Sign: true}
 	onImporters(t, func(t *testing.T, im *importer) {
