@@ -97,12 +97,14 @@ type blend struct {
 	sorted          bool
 	corrected       bool
 	late            *lateOrigin
+	pool            pool
 	recorder        ledger.PartyID
 	support         support
 }
 
 func (b *blend) add(c Component) {
 	b.addLate(c)
+	b.pool.add(c)
 	if b.count == 0 {
 		b.level = c.Level
 		b.producer = c.ProducerLevel
@@ -172,6 +174,7 @@ func (c *Component) inherit(b *blend) {
 	c.makers = b.makers
 	c.gain = b.gainOf(c.Micrograms)
 	c.late = b.late
+	c.takeShares(b)
 	c.recorder = b.recorder
 	c.mixedIn = b.mixedIn
 	if b.count > 1 {
@@ -201,6 +204,7 @@ func (c *Component) restate() {
 	}
 	c.setReported(nil)
 	c.setLateReport(nil)
+	c.shares = frozen[share]{}
 	if c.Kind != unknown {
 		c.Level = stated
 		c.Basis = BasisSeller

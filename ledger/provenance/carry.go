@@ -63,6 +63,7 @@ func (v *version) carry(line int, part rules.Matter, in *mix) []Component {
 			c.setReported(nil)
 		}
 		c.fitLateReport(part)
+		c.fitShares(part)
 	}
 	return components
 }
@@ -83,6 +84,7 @@ func (v *version) derive(c *Component, line int, part rules.Matter, in *mix) {
 	switch {
 	case (v.flow == flowPart || v.flow == flowWorked || v.dividesLine(line)) && part.Material != custodyv1.Material_MATERIAL_METAL:
 		c.inherit(&in.whole)
+		c.shares = frozen[share]{} // any stone may be of any share
 		if v.item.graph.Edition >= Edition4 {
 			c.reportMix(in)
 		}
@@ -193,16 +195,17 @@ func additions(event *Event) (added []Component) {
 	if body.GetProcess() == custodyv1.Process_PROCESS_REWORK { // its additions go into the piece
 		return nil
 	}
-	add := func(metal custodyv1.Metal) {
-		added = append(added, Component{Component: rules.Component{Source: rules.Source{Metal: metal, Kind: unknown}}, recorder: event.Party})
+	add := func(metal custodyv1.Metal, line *custodyv1.BillLine) {
+		source := rules.Source{Metal: metal, Kind: unknown}
+		added = append(added, Component{Component: rules.Component{Source: source}, added: rules.MassIn(line, metal), recorder: event.Party})
 	}
 	for _, line := range body.GetAdditions() {
 		for _, c := range line.Composition {
-			add(c.Metal)
+			add(c.Metal, line)
 		}
 		if line.Metal != 0 {
-			add(line.Metal)
-			add(custodyv1.Metal_METAL_OTHER)
+			add(line.Metal, line)
+			add(custodyv1.Metal_METAL_OTHER, line)
 		}
 	}
 	return added

@@ -232,6 +232,9 @@ type Component struct {
 	gain         int64          // micrograms that restatements have added; see growth.go
 	mixedIn      string         // countries that were reported for some of what was mixed into it
 	late         *lateOrigin    // nil unless a late document is about some of it
+	shares       frozen[share]  // none unless reports on what went into it differ in kind; see share.go
+	isShare      bool           // it is a result of Origin.Shares
+	added        uint64         // the micrograms of metal without an id that went into a melt
 	recorder     ledger.PartyID // that first recorded all of it; zero if several did
 	support      *support
 }

@@ -53,8 +53,9 @@ func (v *version) checkGain(c *Component) {
 	if c.Metal == 0 {
 		v.grownAt = v.event.Index
 	}
-	report, late := c.Reported, c.lateReport()
+	report, late, shares := c.Reported, c.lateReport(), c.shares
 	c.restate()
+	c.shares = weakenShares(shares)
 	if report != nil {
 		c.setReported(report.onSellersWord())
 	}

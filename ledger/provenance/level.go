@@ -125,7 +125,9 @@ func ordered(papers []*Attestation) []*Attestation {
 // Papers lists the attestations that stand and that the component's level rests
 // on, here and upstream, by index. Some may have expired. Where the level is
 // stated although there are some, they bear out a part of what was joined.
-func (c Component) Papers() []*Attestation { return slices.Clone(c.digest().papers) }
+func (c Component) Papers() []*Attestation {
+	return slices.DeleteFunc(slices.Clone(c.digest().papers), c.isOfOtherShare)
+}
 
 // Path lists the items through which the component came, by their first entry:
 // from where it begins to the one that it is a component of.

@@ -387,3 +387,13 @@ func lines(bill []*custodyv1.BillLine) []Line {
 	}
 	return list
 }
+
+// MassIn returns the micrograms of one metal in a valid line.
+func MassIn(line *custodyv1.BillLine, metal custodyv1.Metal) (micrograms uint64) {
+	for _, c := range lines([]*custodyv1.BillLine{line})[0].Origin {
+		if c.Metal == metal {
+			micrograms += c.Micrograms
+		}
+	}
+	return micrograms
+}

@@ -102,7 +102,9 @@ func (e entries) refine(f *Facts, position int) {
 		f.Doubts[i].Step = e.reentry
 	}
 	if len(f.Word.Issuers) > 0 {
-		f.Word = e.part.Components[position].Origin().Word()
+		if o := e.part.Components[position].Origin(); o.Shares() == nil { // only the summary has the word of a share
+			f.Word = o.Word()
+		}
 	}
 	f.Suppliers = e.suppliers
 }

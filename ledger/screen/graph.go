@@ -162,7 +162,7 @@ func moved(e *provenance.Event, item *provenance.Item) bool {
 
 // asMoved returns a loose part with an earlier matter. Origins that it still has keep today's evidence.
 func asMoved(part summary.Part, matter rules.Matter) summary.Part {
-	today := part.Origins
+	today, components := part, part.Components()
 	part.Origins = nil
 	for n, c := range matter.Origin {
 		o := summary.Origin{Source: c.Source}
@@ -172,8 +172,12 @@ func asMoved(part summary.Part, matter rules.Matter) summary.Part {
 		if c.Producer != "" {
 			o.ProducerLevel = custodyv1.Evidence_EVIDENCE_STATED
 		}
-		if n < len(today) && *cmp.Or(today[n].Recorded, &today[n].Source) == c.Source {
-			o = today[n]
+		if n < len(components) && components[n].Source == c.Source {
+			shares := today.OriginsOf(n)
+			if o = shares[0]; len(shares) > 1 {
+				part.Origins = append(part.Origins, shares...)
+				continue
+			}
 		}
 		o.Micrograms = c.Micrograms
 		part.Origins = append(part.Origins, o)

@@ -92,7 +92,7 @@ func (s *Screener) goods(item ledger.ItemID, goods *summary.Summary, when Range,
 			f.Suppliers = suppliers
 			f.makersOmitted = lacksMakers(goods, part)
 			if record != nil {
-				record[n].refine(f, i)
+				record[n].refine(f, part.ComponentOf(i))
 			}
 			c := s.component(part, o, f)
 			c.Item = item
@@ -100,7 +100,7 @@ func (s *Screener) goods(item ledger.ItemID, goods *summary.Summary, when Range,
 			c.Part = n + 1
 			c.Component = min(i+1, len(part.Origins))
 			if record != nil {
-				record[n].addSteps(&c, i)
+				record[n].addSteps(&c, part.ComponentOf(i))
 			}
 			result.Verdict = max(result.Verdict, c.Verdict)
 			result.Components = append(result.Components, c)

@@ -96,7 +96,7 @@ func (s *Summary) TakeLateNews(signed *Summary) {
 		return
 	}
 	sameParts := slices.EqualFunc(s.Parts, signed.Parts, func(a, b Part) bool {
-		return a.Line == b.Line && a.Matter.Material == b.Matter.Material && len(a.Origins) == len(b.Origins) && a.Matter.Mass == b.Matter.Mass
+		return a.Line == b.Line && a.Matter.Material == b.Matter.Material && len(a.Origins) == len(b.Components()) && a.Matter.Mass == b.Matter.Mass
 	})
 	if sameParts {
 		s.ListsReports = signed.ListsReports
@@ -133,17 +133,23 @@ func (p *Part) AddLateCountries(countries []string) {
 }
 
 func (p *Part) takeLateNews(signed Part) {
-	for n, o := range signed.Origins {
-		own := p.Origins[n]
-		if !o.Late && FindingOf(o.Source).equal(FindingOf(own.Source)) { // the entries have its exact day, and all its issuers
-			own.Disputed, own.Alternatives, own.Slips, own.LateCountries = o.Disputed, o.Alternatives, o.Slips, o.LateCountries
-			o = own
+	var all []Origin
+	for n, own := range p.Origins {
+		start, shares := len(all), signed.OriginsOf(n)
+		for _, share := range shares {
+			o := share
+			if len(shares) == 1 && !o.Late && FindingOf(o.Source).equal(FindingOf(own.Source)) {
+				o = own // the entries have its exact day, and all its issuers
+				o.Disputed, o.Alternatives, o.Slips, o.LateCountries = share.Disputed, share.Alternatives, share.Slips, share.LateCountries
+			}
+			o.Former = own.Former
+			o.Makers = joinSets(share.Makers, own.Makers)
+			o.Earlier = mentionsWithout(share.Earlier.Union(own.Earlier), provenance.MentionsOf(o.Source))
+			all = append(all, o)
 		}
-		o.Former = p.Origins[n].Former
-		o.Makers = joinSets(signed.Origins[n].Makers, p.Origins[n].Makers)
-		o.Earlier = mentionsWithout(signed.Origins[n].Earlier.Union(p.Origins[n].Earlier), provenance.MentionsOf(o.Source))
-		p.Origins[n] = o
+		dropNamesOfOtherShares(all[start:])
 	}
+	p.Origins = append(p.Origins[:0], all...)
 	p.joinPlaces(signed)
 	p.Chains, p.Documents = signed.Chains, signed.Documents
 	p.Reports, p.ReportsOmitted = signed.Reports, signed.ReportsOmitted

@@ -364,11 +364,11 @@ func (all openRecalls) ofNames(s saying) (list []lateRecall) {
 }
 
 // addLateNames completes the origin of one component.
-func (r record) addLateNames(o *Origin, component int) {
+func (r record) addLateNames(o *Origin, from provenance.Origin, component int) {
 	if r.late.origins == nil {
 		return
 	}
-	from, names := r.Origins[component], r.late.origins[component]
+	names := r.late.origins[component]
 	firm, slips := unionOf(names.firm), unionOf(names.slips)
 	o.Late = from.Reported != nil && from.Reported.Late
 	present := provenance.MentionsOf(o.Source)

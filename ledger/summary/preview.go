@@ -58,13 +58,15 @@ func Preview(document *custodyv1.Attest, parts ...Part) (e Effect) {
 	if len(parts) != 1 { // the document does not say which part it means
 		return e
 	}
-	for _, o := range parts[0].Origins {
+	for n, o := range parts[0].Origins {
 		e.Repeats = e.Repeats || slices.Contains(o.Alternatives, said)
 		if contradicts || o.Alloying || !provenance.Reportable(cmp.Or(o.Recorded, &o.Source).Kind, said.Kind) {
 			continue
 		}
 		before := o.reported()
-		if o.Recorded != nil && provenance.Revises(document, before) {
+		if parts[0].isShare(n) { // a document is about the whole component, which has no reported origin
+			before = rules.Source{}
+		} else if o.Recorded != nil && provenance.Revises(document, before) {
 			add(Concern{Code: DocumentsDiffer, Ground: "origin", Found: FindingOf(said), Was: FindingOf(before)})
 		}
 		if said.Kind != 0 {
@@ -78,9 +80,7 @@ func Preview(document *custodyv1.Attest, parts ...Part) (e Effect) {
 // recorded returns the part's matter with its origin as recorded.
 func (p Part) recorded() rules.Matter {
 	m := p.Matter
-	for _, o := range p.Origins {
-		m.Origin = append(m.Origin, rules.Component{Source: *cmp.Or(o.Recorded, &o.Source), Micrograms: o.Micrograms})
-	}
+	m.Origin = append(m.Origin, p.Components()...)
 	return m
 }
 

@@ -236,6 +236,7 @@ func (r record) summarize() Part {
 			p.Origins[i].Former = r.former(o.Component, p.Origins[i])
 		}
 	}
+	p.Origins = r.withShares(p.Origins, mistaken)
 	listed := make([]*provenance.Attestation, 0, len(r.history.Documents))
 	for _, a := range r.history.Documents {
 		if r.lists(a) {
@@ -258,9 +259,14 @@ func (r record) origin(component int, mistaken []uint64) Origin {
 	} else {
 		words = r.cache.words.get(from.WordKey(), func(provenance.Key) Origin { return r.cache.wordsOf(from) })
 	}
+	return r.originFrom(from, words, component, mistaken)
+}
+
+// originFrom is origin for a component or one of its shares. words is the result of wordsOf.
+func (r record) originFrom(from provenance.Origin, words Origin, component int, mistaken []uint64) Origin {
 	o := completeOrigin(words, r.Matter, from)
 	o.Slips = r.slips(from, o.Earlier, mistaken)
-	r.addLateNames(&o, component)
+	r.addLateNames(&o, from, component)
 	return o
 }
 

@@ -89,8 +89,6 @@ func billOf(s *summary.Summary) []summary.Part {
 // recordedMatter returns a part with its origin as it is recorded, without what documents have reported.
 func recordedMatter(part summary.Part) rules.Matter {
 	matter := part.Matter
-	for _, o := range part.Origins {
-		matter.Origin = append(matter.Origin, rules.Component{Source: *cmp.Or(o.Recorded, &o.Source), Micrograms: o.Micrograms})
-	}
+	matter.Origin = part.Components()
 	return matter
 }

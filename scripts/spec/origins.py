@@ -38,8 +38,9 @@ class Component:
     went_through: frozenset = frozenset()  # amendments
     keeps_only_origin: bool = False  # a restatement changed the part here
     is_reset: bool = False  # by the event that made its version (19.5)
-    # Only version 4 (version4.py) sets these three.
+    # Only version 4 (version4.py) sets these four.
     second_report: Source = None
+    shares: list = ()  # pairs of a report or None, and micrograms
     gain: int = 0
     has_grown: bool = False
     # Only a replaced history has these two.

@@ -4,15 +4,16 @@ It derives each origin's makers, source, level and earlier names, and each part'
 twice, with and without the rules of section 26, so that each pair of vectors also shows that the rule makes the difference.
 It was written from the text of section 26, without the Go code of those rules.
 
-It has no advisory lists (21.3), and so lacks 26.2 and 26.9. Of section 24, it has only what 26.1 and 26.6 need.
+It has no advisory lists (21.3), and so lacks 26.2 and 26.9. Of section 24, it has only what 26.1, 26.6 and 26.10 need.
 In a random ledger, it therefore leaves out each value that it cannot derive in version 3.
 """
 import base64
 import copy
+import itertools
 
 from changes import TABLES, code
-from documents import STATED, names_of
-from formers import origin_of
+from documents import STATED, family, fits, names_of
+from formers import mentions, origin_of
 from matter import Source
 from origins import apply_documents, combined, is_parted, make_parts
 from reports import keyed_hash
@@ -38,7 +39,7 @@ class Version3Timeline(Timeline):
 
 
 class Version4Timeline(Version3Timeline):
-    """Applies 26.3 to 26.6, and keeps what 26.1 needs."""
+    """Applies 26.3 to 26.6 and 26.10, and keeps what 26.1 needs."""
 
     def on_attest(self, e, body):
         super().on_attest(e, body)
@@ -77,6 +78,7 @@ class Version4Timeline(Version3Timeline):
         components = [(part, c) for part in version.parts for c in part.components]
         for part, c in components:
             c.second_report = second_report_of(part, c)
+            c.shares = shares_of(part, c)
             c.gain = gain_of(part, c)
             c.has_grown = c.gain > max(GAIN_MICROGRAMS_MAX, scaled(c.micrograms - c.gain, GAIN_PERCENT_MAX, 100))
             if c.has_grown:
@@ -144,6 +146,33 @@ def second_report_of(part, c):
         return None
     mix = combined(sources)
     return mix if mix and mix.kind else None
+
+
+def has_kind(report):
+    return bool(report and report.kind)
+
+
+def shares_of(part, c):
+    """Section 26.10, for melts without added metal."""
+    e, is_metal = part.version.event, part.matter.material == Material.METAL
+    if c.source.kind != OriginKind.UNKNOWN or not c.made_of or c.is_reset or not all(i.micrograms for i in c.made_of):
+        return []
+    total = sum(i.micrograms for i in c.made_of)
+    keeps_stones = getattr(e.body, "process", 0) in (Process.MERGE, Process.TREAT) or c.micrograms == total and not is_parted(part)
+    if not (is_metal or keeps_stones):
+        return []
+    portions = []
+    for i in c.made_of:
+        portions += [(i.second_report, i.micrograms)] if has_kind(i.second_report) else i.shares or [(None, i.micrograms)]
+    shares = []
+    for kind in sorted({family(report.kind) for report, _ in portions if report}):
+        reports, weights = zip(*((report, weight) for report, weight in portions if report and family(report.kind) == kind))
+        shares.append((combined(reports), sum(weights) * c.micrograms // total))
+    if any(report is None for report, _ in portions):
+        shares.append((None, 0))
+    shares[-1] = shares[-1][0], c.micrograms - sum(weight for _, weight in shares[:-1])
+    is_sound = all(weight and (not report or fits(report.kind, part.matter)) for report, weight in shares)
+    return shares if len(shares) > 1 and is_sound else []
 
 
 def makers_of_version(v):
@@ -218,12 +247,30 @@ def is_certified(stage):
     return bool(certificates or stage.inputs and all(map(is_certified, stage.inputs)))
 
 
-def origin_with_makers(subject, part, c):
+def shown_with(c, report):
     shown = copy.copy(c)
-    if c.second_report:
-        shown.report, shown.level = c.second_report, STATED if c.second_report.kind else 0
+    if report:
+        shown.report, shown.level = report, STATED if report.kind else 0
+    return shown
+
+
+def origins_with_makers(subject, part, c):
+    """Returns the origin of a component, or its shares."""
     makers = makers_of(c) if subject.version >= 4 and lists_makers(part) else []
-    return dict(origin_of(shown), makers=makers if len(makers) <= MAKERS_MAX else [])
+    makers, whole = makers if len(makers) <= MAKERS_MAX else [], c.second_report
+    if has_kind(whole) or not c.shares:
+        return [dict(origin_of(shown_with(c, whole)), makers=makers)]
+    origins, elsewhere = [], set()
+    for report, micrograms in c.shares:
+        if report and whole:
+            report = report._replace(producer=whole.producer or report.producer, refiner=whole.refiner if whole.refiner[0] else report.refiner)
+        share = shown_with(c, report or whole)
+        origins.append(dict(origin_of(share), makers=makers, micrograms=micrograms))
+        is_mined = share.shown.kind in (OriginKind.MINED, OriginKind.BY_PRODUCT)
+        elsewhere |= names_of(share.shown if is_mined else Source(refiner=share.shown.refiner))
+    for origin in origins if part.matter.material == Material.METAL else ():
+        origin["earlier"] = mentions({(sort, name) for sort, names in origin["earlier"].items() for name in names} - elsewhere)
+    return origins
 
 
 def values_of(timeline, payload):
@@ -233,9 +280,13 @@ def values_of(timeline, payload):
     for number, (part, given) in enumerate(zip(subject.parts, body["parts"], strict=True), 1):
         derived = dict(route=full_route(timeline, part), files=files_of(subject, part), kimberley=is_certified(part.stage))
         values |= {f"part {number}: {field}": (value, given.get(field)) for field, value in derived.items()}
-        for n, (c, origin) in enumerate(zip(part.components, given["origins"], strict=True), 1):
-            derived = origin_with_makers(subject, part, c)
-            values |= {f"part {number}: origin {n}: {field}": (value, origin.get(field)) for field, value in derived.items()}
+        components = [list(shares) for _, shares in itertools.groupby(given["origins"], lambda o: o.get("recorded") or o["source"])]
+        for n, (c, shares) in enumerate(zip(part.components, components, strict=True), 1):
+            derived = origins_with_makers(subject, part, c)
+            values[f"part {number}: origin {n}: shares"] = len(derived), len(shares)
+            for k, (own, share) in enumerate(zip(derived, shares)):
+                name = f"part {number}: origin {n}: " + (f"share {k + 1}: " if k else "")
+                values |= {name + field: (value, share.get(field)) for field, value in own.items()}
     return {name: (pruned(derived) or None, pruned(given) or None) for name, (derived, given) in values.items()}
 
 
@@ -252,3 +303,5 @@ def comparisons(new_log, case):
             if not is_random or derived == given:
                 yield at + 1, name, derived, given
                 yield at + 2, name, *newer[name]
+        if not is_random:
+            yield from ((at + 2, name, *values) for name, values in newer.items() if name not in older)

@@ -167,12 +167,19 @@ var version4Rules = []version4Rule{
 		})},
 	{"mixes", anyEvent(func(e *provenance.Event) bool {
 		work, _ := e.Body.(*custodyv1.Transform)
-		return work.GetProcess() == custodyv1.Process_PROCESS_MERGE
-	}), eachOrigin(func(_ *summary.Part, o *summary.Origin) {
-		if o.Unknown() || o.Recorded != nil {
-			*o = summary.Origin{Micrograms: o.Micrograms}
+		return work.GetProcess() == custodyv1.Process_PROCESS_MERGE || work.GetProcess() == custodyv1.Process_PROCESS_MELT
+	}), func(s *summary.Summary) {
+		for i, p := range s.Parts {
+			s.Parts[i].Origins = nil
+			for n, c := range p.Components() {
+				o := p.OriginsOf(n)[0]
+				if o.Unknown() || o.Recorded != nil {
+					o = summary.Origin{Micrograms: c.Micrograms}
+				}
+				s.Parts[i].Origins = append(s.Parts[i].Origins, o)
+			}
 		}
-	})},
+	}},
 	{"places", anyEvent(func(e *provenance.Event) bool {
 		a := e.Amendment()
 		return a != nil && a.After.ExportedFrom != "" && !e.Named[0].Begins()

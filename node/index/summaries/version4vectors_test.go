@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -83,6 +84,9 @@ func outlineOfVersion4(s *summary.Summary) string {
 	clauses := []string{outlineOf(s)}
 	for _, part := range s.Parts {
 		for _, o := range part.Origins {
+			if len(part.Components()) < len(part.Origins) {
+				clauses = append(clauses, fmt.Sprint(vocabulary.Value(o.Kind), " ", o.Micrograms))
+			}
 			clauses = append(clauses, labeledList("makers of "+strings.ToLower(strings.TrimPrefix(o.Metal.String(), "METAL_")), o.Makers))
 		}
 		clauses = append(clauses, labeledList("exported", part.Screening.ExportedFrom.Countries), wordIf(part.Kimberley, "kimberley"),
@@ -562,6 +566,61 @@ var version4Examples = []example{
 		want: []string{
 			"diamond BW stated copy businesses=BE; 16 files",
 			"version 4: diamond BW stated copy businesses=BE; 17 files",
+		},
+	},
+	{
+		name: "shares-of-a-melt",
+		play: func(w *lateWorld) []signed.Subject {
+			recycled := func() ledger.ItemID {
+				id := w.gold()
+				w.recycled(id, 0)
+				return id
+			}
+			mined := func(country string) ledger.ItemID {
+				id := w.gold()
+				w.answer(w.seller, id, country)
+				return id
+			}
+			known := w.melt(w.seller, recycled(), mined("PE"))
+			again := w.melt(w.seller, w.melt(w.seller, recycled(), w.gold()), mined("PE"), mined("RU"))
+			_, sold := w.sellPart(again, w.buyer, 7*pt.Gram+1)
+			open := w.gold()
+			answeredLate := w.melt(w.seller, recycled(), open)
+			w.answer(w.seller, open, "PE")
+			withdrawn := w.gold()
+			w.withdraw(withdrawn, w.answer(w.seller, withdrawn, "RU"))
+			w.recycled(withdrawn, 0)
+			return w.subjects(known, sold, answeredLate, w.melt(w.seller, withdrawn, mined("PE")))
+		},
+		want: []string{
+			"gold unspecified mixed=PE earlier=PE businesses=BE",
+			"version 4: gold PE stated copy mixed=PE businesses=BE; gold stated copy mixed=PE businesses=BE; mined 10000000; recycled 10000000",
+			"gold unspecified mixed=PE,RU earlier=PE,RU businesses=BE,US",
+			"version 4: gold PE RU stated copy mixed=PE,RU businesses=BE,US; gold stated copy mixed=PE,RU businesses=BE,US; gold unspecified mixed=PE,RU businesses=BE,US; mined 3500000; recycled 1750000; unknown 1750001",
+			"gold unspecified mixed=PE earlier=PE businesses=BE",
+			"version 4: gold PE stated copy mixed=PE businesses=BE late; gold stated copy mixed=PE businesses=BE; mined 10000000; recycled 10000000",
+			"gold unspecified mixed=PE earlier=PE,RU slips=RU businesses=BE; note document-withdrawn behind-melt mistake",
+			"version 4: gold PE stated copy mixed=PE earlier=RU slips=RU businesses=BE; gold stated copy mixed=PE earlier=RU slips=RU businesses=BE; note document-withdrawn behind-melt mistake; mined 10000000; recycled 10000000",
+		},
+	},
+	{
+		name: "shares-of-a-parcel",
+		play: func(w *lateWorld) []signed.Subject {
+			merged := func() ledger.ItemID {
+				lot := w.lot("")
+				w.answer(w.seller, lot, "NG")
+				return w.mergeRough(lot, w.lot(""))
+			}
+			whole, answered := merged(), merged()
+			w.answer(w.seller, answered, "BR", "NG")
+			_, sold := w.sellPart(merged(), w.buyer, 10*pt.Carat)
+			return w.subjects(whole, sold, answered)
+		},
+		want: []string{
+			"diamond unspecified mixed=NG earlier=NG businesses=BE",
+			"version 4: diamond NG stated copy mixed=NG businesses=BE; diamond unspecified mixed=NG earlier=NG businesses=BE; mined 10000000; unknown 10000000",
+			"diamond unspecified mixed=NG earlier=NG businesses=BE,US",
+			"diamond BR NG stated copy mixed=NG businesses=BE",
 		},
 	},
 }

@@ -28,10 +28,11 @@ func (item *Item) addEntries(i *provenance.Item) {
 			lines = lines[1:]
 			m.Of = part.Item.ID.String()
 			if len(part.Origins) > 0 && !part.Unlisted {
-				if o := item.goods.Parts[n].Origins[k]; o.ReportedMonth == 0 && o.Source == part.Origins[k].Said() {
-					m.addSayers(part.Part, &part.Origins[k]) // else only the signed summary has this origin
+				recorded := &part.Origins[item.goods.Parts[n].ComponentOf(k)]
+				if o := item.goods.Parts[n].Origins[k]; o.ReportedMonth == 0 && o.Source == recorded.Said() {
+					m.addSayers(part.Part, recorded) // else only the signed summary has this origin
 				}
-				path = part.Origins[k].Path()
+				path = recorded.Path()
 			}
 			m.addChains(names, history, path)
 			if signed := item.goods.Parts[n].Chains; item.lateNews && len(signed) == 1 && len(m.Chains) == 1 && len(signed[0].Earlier.Owners) > 0 {

@@ -1,7 +1,6 @@
 package declaration
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -88,9 +87,8 @@ func recordedFacts(s *summary.Summary) string {
 	facts := []any{s.Matter.Mass, s.Matter.Count, s.Owner}
 	for _, p := range s.Parts {
 		facts = append(facts, materialCode(p.Matter), p.Matter.Mass, p.Matter.Count)
-		for _, o := range p.Origins {
-			recorded := cmp.Or(o.Recorded, &o.Source)
-			facts = append(facts, o.Micrograms, codeOf(recorded.Kind), recorded.Countries)
+		for _, c := range p.Components() {
+			facts = append(facts, c.Micrograms, codeOf(c.Kind), c.Countries)
 		}
 		var owners []string // a set, since a later document can keep equal chains apart
 		for _, chain := range p.Chains {

@@ -57,7 +57,7 @@ func goodsOfEntries(item *provenance.Item, s *summary.Summary) goods {
 		return g
 	}
 	isSame := func(a provenance.Part, b summary.Part) bool {
-		return a.Line == b.Line && len(a.Components) == len(b.Origins)
+		return a.Line == b.Line && len(a.Components) == len(b.Components())
 	}
 	if parts := item.Parts(); slices.EqualFunc(parts, s.Parts, isSame) { // the book may have taken a part out
 		g.parts = parts
@@ -82,7 +82,7 @@ func (g goods) entriesOfOrigin(index, position int) *provenance.Component {
 	if g.parts == nil {
 		return nil
 	}
-	return &g.parts[index].Components[position]
+	return &g.parts[index].Components[g.facts.Parts[index].ComponentOf(position)]
 }
 
 // forSums returns parts with only what provenance.Cover adds up.

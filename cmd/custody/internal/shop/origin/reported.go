@@ -28,16 +28,20 @@ func ReportedOrigins(item ledger.ItemID, found *stock.Summary) (all []ReportedOr
 		if at < 0 {
 			continue
 		}
-		o, place := part.Origins[at], found.Places[i]
-		said := inquiry.Origin{Producer: o.Producer, Refiner: o.Refiner, RefinerID: o.RefinerID}
-		if !o.Unknown() {
-			said.Kind = o.Kind
-			said.Countries = strings.Fields(o.Countries)
-		}
+		place, name := found.Places[i], materialName(part.Matter)
 		if place.Item == item {
 			place.Item = ledger.ItemID{}
 		}
-		all = append(all, ReportedOrigin{place.Item, place.Line, materialName(part.Matter), said.Of(materialName(part.Matter))})
+		for _, o := range part.OriginsOf(part.ComponentOf(at)) {
+			said := inquiry.Origin{Producer: o.Producer, Refiner: o.Refiner, RefinerID: o.RefinerID}
+			if !o.Unknown() {
+				said.Kind = o.Kind
+				said.Countries = strings.Fields(o.Countries)
+			}
+			if o.Recorded != nil {
+				all = append(all, ReportedOrigin{place.Item, place.Line, name, said.Of(name)})
+			}
+		}
 	}
 	return all
 }
