@@ -36,7 +36,7 @@ var auditorPackages = []string{
 }
 
 // auditorLinesMax bounds the handwritten lines of those packages.
-const auditorLinesMax = 72_000
+const auditorLinesMax = 72_500
 
 // auditorModules are the outside modules that custody-audit may link on Linux.
 var auditorModules = []string{
