@@ -54,7 +54,7 @@ func (s *Suppliers) remarkOnListedNames(a *Answer) error {
 	}
 	for _, st := range a.statements {
 		for _, name := range []string{st.origin.Producer, st.origin.Refiner} {
-			if !Names(name, a.Supplier) && a.ownNames.include(name) {
+			if !Names(name, a.Supplier) && a.ownNames.Include(name) {
 				names = append(names, name)
 			}
 		}

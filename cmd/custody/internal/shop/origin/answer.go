@@ -75,7 +75,7 @@ type Answer struct {
 
 	statements []*Statement
 	files      []book.File
-	ownNames   ownNames
+	ownNames   OwnNames
 	screened   int  // further sold items, of the same lots, that get only the countries and names
 	old        bool // the book has it already, so it is no reply to the last request
 	said       map[records.PartPlace]string
@@ -129,7 +129,7 @@ func newAnswer(supplier string, files ...book.File) *Answer {
 // beginAnswer is like newAnswer for an answer that is to be compared with the stock.
 func (s *Suppliers) beginAnswer(supplier string, files ...book.File) (a *Answer, err error) {
 	a = newAnswer(supplier, files...)
-	a.ownNames, err = s.purchases.namesOf(supplier)
+	a.ownNames, err = s.purchases.NamesOf(supplier)
 	return a, err
 }
 

@@ -130,7 +130,7 @@ func (s *Suppliers) PlanReturned(ctx context.Context, r *Returned) (*Answer, err
 		reader.Standing = []StandingAnswer{}
 	}
 	for i, standing := range reader.Standing { // only this file may have the name in its title
-		reader.Standing[i].Origin, _ = ownNames(r.Addressees).removeFrom(standing.Origin)
+		reader.Standing[i].Origin, _ = OwnNames(r.Addressees).removeFrom(standing.Origin)
 	}
 	return reader.Answer, err
 }

@@ -13,14 +13,14 @@ type formerName struct {
 	Supplier string `json:"supplier"`
 }
 
-// ownNames has all names of one supplier. No answer of that supplier may put any of them on the ledger or on a paper.
-type ownNames []string
+// OwnNames has all names of one supplier. No answer of that supplier may put any of them on the ledger or on a paper.
+type OwnNames []string
 
-// namesOf returns a supplier's name, and those that the book has had for it.
-func (s *Purchases) namesOf(supplier string) (ownNames, error) {
+// NamesOf returns a supplier's name, and those that the book has had for it.
+func (s *Purchases) NamesOf(supplier string) (OwnNames, error) {
 	ids, idsErr := book.FormerSuppliers.Get(s.book, book.SupplierID(supplier))
 	former, err := formerNameNote.All(s.book)
-	names := ownNames{supplier}
+	names := OwnNames{supplier}
 	for _, id := range ids {
 		if name := former[id].Supplier; name != "" {
 			names = append(names, name)
@@ -29,20 +29,20 @@ func (s *Purchases) namesOf(supplier string) (ownNames, error) {
 	return names, cmp.Or(idsErr, err)
 }
 
-// include reports whether a text may name the supplier. A doubt counts, because a published name cannot be taken back.
-func (names ownNames) include(text string) bool {
+// Include reports whether a text may name the supplier. A doubt counts, because a published name cannot be taken back.
+func (names OwnNames) Include(text string) bool {
 	return text != "" && slices.ContainsFunc(names, func(name string) bool {
 		return Names(text, name) || isRespelled(text, name) || mayBeMistyped(text, name)
 	})
 }
 
 // removeFrom removes a producer or refiner that may be the supplier.
-func (names ownNames) removeFrom(o inquiry.Origin) (_ inquiry.Origin, removed bool) {
-	if names.include(o.Producer) {
+func (names OwnNames) removeFrom(o inquiry.Origin) (_ inquiry.Origin, removed bool) {
+	if names.Include(o.Producer) {
 		o.Producer = ""
 		removed = true
 	}
-	if names.include(o.Refiner) {
+	if names.Include(o.Refiner) {
 		o.Refiner, o.RefinerID = "", ""
 		removed = true
 	}

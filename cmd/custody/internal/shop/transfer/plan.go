@@ -182,9 +182,14 @@ func (s *Service) planLines(ctx context.Context, p *Purchase, secret []byte) err
 	if r.watch, err = s.core.Stock.WatchOnline(ctx); err != nil {
 		return err
 	}
-	r.filer.IsPrivate = func(name string) bool {
-		return origin.Names(name, p.Supplier) || d.Declarant.Name != "" && origin.Names(name, d.Declarant.Name)
+	private, err := s.purchases.NamesOf(p.Supplier)
+	if err != nil {
+		return err
 	}
+	if d.Declarant.Name != "" {
+		private = append(private, d.Declarant.Name)
+	}
+	r.filer.IsPrivate = private.Include
 	p.Lines, p.Unmatched, p.updates, p.notes, p.Sold = nil, nil, nil, nil, 0
 	p.Questions, p.Revisable, p.openNews, p.seen = nil, nil, nil, nil
 	p.doubtsMatch = false

@@ -81,6 +81,24 @@ func (t trade) steal(goods stock.Target) {
 	t.seller.Do(t.seller.Reports.PlanIncident(t.Context(), stock.Target{Item: goods.Item}, custodyv1.IncidentKind_INCIDENT_KIND_STOLEN))
 }
 
+func TestDeclarationPublishesNoFormerNameOfItsSupplier(test *testing.T) {
+	t := newTrade(test)
+	earlier := t.shop.BuyRings("Delta Mining", "E", 1)
+	bt.Must(0, t.shop.Purchases.SetBought(earlier, origin.Bought{Supplier: "Example Gems", Renames: true}))
+	for i, producer := range []string{"Delta Mining", "Exampel Gems", "Omega Mines"} {
+		gold := fmt.Sprintf("gold 18k %dg", 10*(i+1))
+		goods := bt.Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece", "acquired": "produced"}, gold, bt.HeatedRuby))
+		goods.Goods.Bill[1].Origin[0].Producer = producer
+		ring := t.seller.Do(t.seller.Registry.PlanRegistration(t.Context(), goods))
+		files := t.declare(declaration.Customer, ring.Item)
+		bought := origin.Bought{Supplier: "Example Gems", Invoice: fmt.Sprint("K-", i)}
+		p := bt.Must(t.shop.Received.Plan(t.Context(), bt.Must(transfer.ReadDeclarationFolder(files)), bought))
+		bt.Must(0, t.shop.Received.Commit(t.Context(), p, true))
+		entries, _, err := t.shop.Client.Bundle(t.Context(), p.Lines[0].Item)
+		bt.WantEqual(test, producer+" on the ledger", bytes.Contains(bt.Must(entries, err), []byte(producer)), producer == "Omega Mines")
+	}
+}
+
 func TestPurchaseUndoAndNews(test *testing.T) {
 	suitetest.NeedLong(test)
 	t := newTrade(test)
