@@ -22,7 +22,7 @@ import (
 )
 
 var (
-	commandLine = regexp.MustCompile(`.{0,60}(\s--[a-z]|(['"]|&#39;)custody\b|custody (open|login)|CUSTODY_).{0,60}`)
+	commandLine = regexp.MustCompile(`(\s--[a-z]|(['"]|&#39;)custody\b|custody (open|login)|CUSTODY_).{0,60}`)
 	promptID    = regexp.MustCompile(`name="question" value="(\w+)"`)
 )
 

@@ -85,8 +85,8 @@ func TestShopMonth(t *testing.T) {
 }
 
 var (
-	ofMembers = regexp.MustCompile(`(?i).{0,60}\b(members?|joining)\b.{0,40}`)
-	isoDay    = regexp.MustCompile(`.{0,60}[^-\w]20\d\d-\d\d-\d\d\b.{0,20}`)
+	ofMembers = regexp.MustCompile(`(?i)\b(members?|joining)\b.{0,40}`)
+	isoDay    = regexp.MustCompile(`[^-\w]20\d\d-\d\d-\d\d\b.{0,20}`)
 )
 
 // readScreen counts the words of a screen, and holds it to the limits. It passes over papers and the ways to start.

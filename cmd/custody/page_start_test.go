@@ -17,7 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 )
 
-var confusingWords = regexp.MustCompile(`(?i).{0,40}\b(I have it|released?|attest\w*|bill|bears? out|micrograms|no node)\b.{0,40}`)
+var confusingWords = regexp.MustCompile(`(?i)\b(I have it|released?|attest\w*|bill|bears? out|micrograms|no node)\b.{0,40}`)
 
 // clickedComputer begins with an empty settings folder, and is used by clicks alone.
 type clickedComputer struct {

@@ -404,10 +404,7 @@ func TestAPITrade(t *testing.T) {
 func TestAPIWritesHappenOnce(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	writes := 60
-	if suitetest.Long() {
-		writes = 1000
-	}
+	writes := suitetest.Size(200, 1000)
 	s := serveMember(t, newPageDealer(t, pageLedger(t, 1), 0, "North Gems"))
 	cursor := ask[api.EventList](s, "/events?cursor=latest", nil).NextCursor
 	var mu sync.Mutex

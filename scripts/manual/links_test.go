@@ -82,11 +82,15 @@ func anchors(text string) (names []string) {
 
 func TestLinks(t *testing.T) {
 	pages := readPages(t)
+	anchorsOf := map[string][]string{}
+	for page, text := range pages {
+		anchorsOf[page] = anchors(text)
+	}
 	for page, text := range pages {
 		for _, to := range links(page, text) {
 			if _, err := fs.Stat(os.DirFS(root), to.file); err != nil {
 				t.Errorf("%s links to %s, which does not exist", page, to.file)
-			} else if to.anchor != "" && !slices.Contains(anchors(pages[to.file]), to.anchor) {
+			} else if to.anchor != "" && !slices.Contains(anchorsOf[to.file], to.anchor) {
 				t.Errorf("%s links to #%s, which is no heading of %s", page, to.anchor, to.file)
 			}
 		}
