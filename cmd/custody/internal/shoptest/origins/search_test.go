@@ -39,7 +39,7 @@ func TestNoWrongOrigin(t *testing.T) {
 			run(1 + rand.Uint64N(1e9))
 		}
 	case suitetest.Long():
-		for seed := range uint64(longTestSeeds) {
+		for seed := range suitetest.Size[uint64](1, longTestSeeds) {
 			run(seed + 1)
 		}
 		run(equalParcelsSeed)
