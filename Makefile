@@ -14,6 +14,10 @@ TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 # The packages that mostly wait start first, so that others can use the processor meanwhile.
 TEST_FIRST ?= ./node/nodetest/localnet ./node
 # What is tested a second time with the race detector: the packages with goroutines or locks. What they call is checked with them.
+ifdef CUSTODY_QUICK_SEARCHES
+# The tests of ./node run whole nodes, so they also check the API, the store and the indexes.
+RACE_PACKAGES ?= ./node ./consensus/... ./node/replica/... ./node/cosign ./node/client ./ledger/audit ./ledger/sign
+endif
 RACE_PACKAGES ?= ./ledger/audit ./ledger/bundle ./ledger/sign ./consensus/... $(shell $(GO) list ./node/... | grep -v /web/check) \
 	./cmd/custodyd/internal/alone ./cmd/custodyd/internal/pilot ./cmd/internal/auditor/... \
 	$(addprefix ./cmd/custody/internal/,cli/trade core/... local/... shop/feed shop/shipping shop/stockimport shoptest/features value/meter web/api)
