@@ -3,6 +3,8 @@ package cli
 import "github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 
 var supplierAdvice = advice{
+	origin.UnknownSupplier + "/stranded": "To rename it, run: custody bought --of-supplier $former --supplier $supplier",
+
 	origin.UnknownSupplier:  "'custody gaps' lists your suppliers, and 'custody bought' says from whom goods came.",
 	origin.UnknownInvoice:   "'custody purchases' lists your invoices.",
 	origin.NoGaps:           "'custody gaps' shows what is still unknown.",

@@ -448,7 +448,7 @@ func (s *Suppliers) replanAnswer(ctx context.Context, a *Answer) error {
 	}
 	materials, supplier, err := s.materialsToAnswer(a.Supplier)
 	if fault.CodeOf(err) == UnknownSupplier || err == nil && !equalNames(supplier, a.Supplier) {
-		return s.refuseStranded(a)
+		return s.purchases.refuseStranded(a)
 	}
 	if err != nil {
 		return err
@@ -477,22 +477,22 @@ func (s *Suppliers) replanAnswer(ctx context.Context, a *Answer) error {
 }
 
 // refuseStranded returns the error for an answer whose supplier has no purchases any more.
-func (s *Suppliers) refuseStranded(a *Answer) error {
+func (s *Purchases) refuseStranded(a *Answer) error {
 	var items []ledger.ItemID
 	for _, st := range a.statements {
 		items = append(items, st.id.Item)
 	}
-	purchases, err := s.purchases.supplierPurchases(items...)
+	purchases, err := s.supplierPurchases(items...)
 	if err != nil {
 		return err
 	}
 	now := "NAME"
 	if at := slices.IndexFunc(items, func(item ledger.ItemID) bool { return purchases[item].Name != "" }); at >= 0 {
-		now = words.Quote(purchases[items[at]].Name)
+		now = purchases[items[at]].Name
 	}
 	return fault.New(UnknownSupplier, "", "your book no longer has a purchase from %.60q, so nothing was signed. "+
-		"If only the name has changed, import the answer again after: custody bought --of-supplier %s --supplier %s",
-		a.Supplier, words.Quote(a.Supplier), now)
+		"If only the name has changed, rename the supplier, and import the answer again", a.Supplier).
+		With("variant", "stranded").With("former", a.Supplier).With("supplier", now)
 }
 
 func (a *Answer) keepFiles(tx *book.Tx) error {

@@ -54,7 +54,7 @@ func (s *Suppliers) hideWork(gaps []*Material) (asked []askedGap, _ error) {
 		case !isWorked[key]:
 			shown := *m
 			if m.id().Item == m.purchased && !isFixed[m.purchased] { // a fix says that the registration was wrong
-				shown.Quantity = cmp.Or(s.deliveredQuantity(rows[m.purchased], m.stableLine), m.Quantity)
+				shown.Quantity = cmp.Or(s.purchases.deliveredQuantity(rows[m.purchased], m.stableLine), m.Quantity)
 			}
 			asked = append(asked, askedGap{Material: &shown, about: m.id()})
 		case m == byPurchase[key][0]:
@@ -68,7 +68,7 @@ func (s *Suppliers) hideWork(gaps []*Material) (asked []askedGap, _ error) {
 
 // deliveredQuantity returns a line of a single piece as the business registered it, before any repair, or "".
 // row may be nil.
-func (s *Suppliers) deliveredQuantity(row *book.Row, line uint32) string {
+func (s *Purchases) deliveredQuantity(row *book.Row, line uint32) string {
 	if row == nil || line == 0 || !s.core.IsMe(row.View.RegisteredBy) {
 		return ""
 	}

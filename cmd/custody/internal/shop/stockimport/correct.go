@@ -230,7 +230,8 @@ func (s *Service) commitCorrections(ctx context.Context, i *Import, action *book
 	edits := newSuppliers{}
 	defer func() {
 		r.NotCorrected = all.Impossible
-		err = cmp.Or(err, s.noteNewSuppliers(action, edits))
+		notedErr := s.noteNewSuppliers(action, edits) // also after a failure, for the rows that were corrected before it
+		err = cmp.Or(err, notedErr)
 	}()
 	fixed := map[ledger.ItemID]bool{}
 	for _, c := range i.Plan.Choosable() {
