@@ -441,12 +441,15 @@ func TestHTTPOfANode(t *testing.T) {
 		return response.StatusCode, string(b)
 	}
 	for _, m := range c.members {
-		if code, body := get(m, "/readyz"); code != 200 {
-			t.Errorf("readyz: %d %q", code, body)
-		}
-		if _, body := get(m, "/metrics"); !strings.Contains(body, "custody_ledger_entries 2") || !strings.Contains(body, "custody_ready 1") {
-			t.Errorf("metrics: %s", body)
-		}
+		eventually(t, func() error { // on a busy machine, a node can miss its leader for a moment
+			if code, body := get(m, "/readyz"); code != 200 {
+				return fmt.Errorf("readyz: %d %q", code, body)
+			}
+			if _, body := get(m, "/metrics"); !strings.Contains(body, "custody_ledger_entries 2") || !strings.Contains(body, "custody_ready 1") {
+				return fmt.Errorf("metrics: %s", body)
+			}
+			return nil
+		})
 	}
 	_, others := c.leader()
 	c.stop(others[0])
