@@ -150,7 +150,8 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 	case k.State != book.InStock:
 		// Loose stones keep their purchase when they are set, split or sold. A row of jewelry may be a new delivery.
 		isOwnStone := k.lot == nil && !k.archived
-		if isOwnStone && has(Difference.isOfSource) && !has(func(d Difference) bool { return d.isOfGoods() && !d.Fixed }) {
+		areOtherGoods := has(func(d Difference) bool { return d.isOfGoods() && !d.Fixed })
+		if isOwnStone && has(Difference.isOfSource) && !areOtherGoods {
 			c.offer(Correction, !ofOthers && (k.isSet || k.wasSplit)) // sold stones may have been bought again
 		}
 	case has(func(d Difference) bool { return d.isOfGoods() && d.Update == "" }):
