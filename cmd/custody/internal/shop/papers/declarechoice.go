@@ -74,8 +74,7 @@ func (s *Service) chooseLines(r DeclareRequest) (*selection, error) {
 	case r.Sale != "" || r.Invoice != "":
 		err = s.chooseInvoice(c, r)
 	}
-	code := fault.CodeOf(err)
-	todayWillDo := !r.For.IsCustoms() && (code == business.NothingToDeclare || code == business.CarriedOver)
+	todayWillDo := !r.For.IsCustoms() && fault.CodeOf(err) == business.NothingToDeclare
 	if err != nil && !todayWillDo {
 		return nil, err
 	}
