@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 release=ec4d47ed
 go=${GO:-go}
 buf=(buf)
-command -v buf >/dev/null || buf=("$go" run github.com/bufbuild/buf/cmd/buf@v1.75.0)
+command -v buf >/dev/null || buf=("$go" run github.com/bufbuild/buf/cmd/buf@v1.76.0)
 
 "${buf[@]}" lint proto
 if ! git cat-file -e $release 2>/dev/null; then
@@ -25,5 +25,5 @@ trap 'rm -rf "$work"' EXIT
 openapi=cmd/custody/internal/web/api/openapi.json
 for commit in $release $(git log -2 --format=%h $release..HEAD -- $openapi); do
 	git show "$commit:$openapi" >"$work/openapi.json"
-	"$go" run github.com/oasdiff/oasdiff@v1.39.0 breaking --fail-on WARN "$work/openapi.json" $openapi
+	"$go" run github.com/oasdiff/oasdiff@v1.46.0 breaking --fail-on WARN "$work/openapi.json" $openapi
 done
