@@ -23,7 +23,7 @@ const NodeFormats = "custody-data/v1, custody-backup/v1, store 7 to 11"
 var release, commit string
 
 // Development is the version of this source code. It ends with "-dev" between two releases, which CHANGELOG.md lists.
-const Development = "0.9.0"
+const Development = "0.10.0-dev"
 
 // Release is the version that a release was built with, or else Development. Text also names the commit.
 func Release() string {
