@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-release=ec4d47ed
+release=10cfb50d
 go=${GO:-go}
 buf=(buf)
 command -v buf >/dev/null || buf=("$go" run github.com/bufbuild/buf/cmd/buf@v1.76.0)

@@ -48,9 +48,7 @@ func runMembers(ctx context.Context, programs, released, guides string) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// Release 0.8.0 founds the ledger, and needs flags for the rules and the confidential trade that are defaults today.
-	runbook := strings.NewReplacer("init node", "init node --rules 5", "init genesis", "init genesis --confidential").Replace(string(found))
-	runbook += string(members)
+	runbook := string(found) + string(members)
 	l := &life{drill: &drill{day: &day{ctx: ctx, out: os.Stdout}, network: n, runbook: runbook, values: map[string]string{}}}
 	l.foundWith(released)
 	for _, chapter := range []func(){l.startLoad, l.upgrade, l.grow, l.shrink, l.rotate, l.relocate, l.serveNewcomers, l.loseMost, l.rollBackAll, l.endLoad} {

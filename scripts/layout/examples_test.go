@@ -6,7 +6,7 @@ import (
 )
 
 // Programs that follow the Go examples of the previous release keep compiling. testdata/examples has those examples as
-// release 0.8.0 had them: the programs that the README and the manual quote, and the examples of node/client.
+// release 0.9.0 had them: the programs that the README and the manual quote, and the examples of node/client.
 func TestReleasedExamplesCompile(t *testing.T) {
 	texts(t) // Go reuses a test's result until a file changes that the test has opened.
 	build := exec.CommandContext(t.Context(), "go", "build", "./client", "./first", "./first/dealer")

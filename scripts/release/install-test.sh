@@ -4,7 +4,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 go=${GO:-go}
-previous=ec4d47ed
+previous=10cfb50d
+released=${CUSTODY_RELEASED_PROGRAMS:?must name the programs of the previous release; run make install-test}
 
 [ "$(id -u)" = 0 ] || { echo 'install-test: needs root, for chroot' >&2; exit 1; }
 for tool in debootstrap umoci ip; do
@@ -30,17 +31,16 @@ npm install --silent --prefix "$work/typescript" --prefer-offline --ignore-scrip
 
 echo '== a fresh Debian'
 wait $bootstrap || { tail "$work/log"; exit 1; }
-mkdir -p "$root"/srv/{archive,previous} "$work"/{layout,source}
+mkdir -p "$root"/srv/{archive,previous} "$work/layout"
 cp "$work"/release/*.deb "$root/srv/custodyledger.deb"
 cp scripts/release/installed.sh "$root/srv"
 tar -xf "$work"/release/*.tar.gz --strip-components 1 -C "$root/srv/archive"
 tar -xf "$work"/release/*.oci.tar -C "$work/layout"
 umoci unpack --image "$work/layout:$(umoci list --layout "$work/layout")" "$root/srv/image"
 
-echo "== a build of $previous"
-git archive $previous | tar -x -C "$work/source"
-CGO_ENABLED=0 "$go" build -C "$work/source" -trimpath -buildvcs=false -o "$root/srv/previous" ./cmd/custody ./cmd/custodyd
-cp "$work"/source/deploy/{custodyd.service,association.yaml} "$root/srv/previous"
+echo "== the previous release, $previous"
+cp "$released"/{custody,custodyd} "$root/srv/previous"
+git archive $previous:deploy custodyd.service association.yaml | tar -x -C "$root/srv/previous"
 
 # Namespaces of its own: the ports are free, and no process or mount outlives the test.
 unshare --net --pid --mount --fork --kill-child sh -ec '

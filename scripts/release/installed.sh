@@ -21,9 +21,8 @@ await() {
 	"$@"
 }
 
-# found FLAG... passes its flags to init node.
 found() {
-	runuser -u custodyd -- custodyd init node "${identity[@]}" "$@"
+	runuser -u custodyd -- custodyd init node "${identity[@]}"
 	rm -f /var/lib/custodyd/identity/recovery-sheet.txt # printed
 	custodyd init genesis --name ledger.example.org/trade --out /etc/custodyd/genesis.json /var/lib/custodyd/identity/part.json
 	runuser -u custodyd -- custodyd init found --config /etc/custodyd/custodyd.yaml
@@ -102,7 +101,7 @@ install previous/custody{,d} /usr/local/bin
 cp previous/association.yaml /etc/custodyd/custodyd.yaml
 echo "$readers" >/etc/custodyd/readers.yaml
 hash -r
-found --rules 5 # a script of release 0.8.0 must name the rules
+found
 start previous/custodyd.service
 export CUSTODY_GENESIS=/etc/custodyd/genesis.json
 custody party request ravi.request --name 'Ravi Example Ltd' --country IN --association guild-a.example.org --key ravi.key >>setup.log 2>&1

@@ -138,7 +138,7 @@ func TestTwoCommittedHistoriesAreSettled(t *testing.T) {
 		n.GenesisPath(), honest[0].ClientAddress, honest[1].ClientAddress, strings.Join(n.auditorFlags(), " ")))
 }
 
-// The previous release compares no heads, and shows none. Each follower in turn must fill the quorum alone.
+// Nodes of the two releases compare their heads. Each follower in turn must fill the quorum alone.
 func TestFinalityAmongTwoReleases(t *testing.T) {
 	t.Parallel()
 	withEitherLeader(t, func(t *testing.T, n mixedNetwork) {

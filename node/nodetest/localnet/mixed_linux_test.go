@@ -65,8 +65,8 @@ func startMixed(t *testing.T, released, leads string) mixedNetwork {
 	return mixedNetwork{network: n, leader: leader, today: followers[0], other: followers[1]}
 }
 
-// At every step of a rolling upgrade, also while a node is stopped, each running node serves the newest version of
-// summaries that it and a quorum have.
+// At every step of a rolling upgrade, also while a node is stopped, each running node serves summaries of the
+// newest version.
 func TestSummariesThroughoutAnUpgrade(t *testing.T) {
 	t.Parallel()
 	released := releasedProgram(t)
@@ -83,10 +83,7 @@ func TestSummariesThroughoutAnUpgrade(t *testing.T) {
 		running := slices.DeleteFunc(slices.Clone(n.Nodes()), func(node *localnet.Node) bool { return !node.Running() })
 		upgraded := slices.DeleteFunc(slices.Clone(running), func(node *localnet.Node) bool { return node.Program == released })
 		for _, node := range running {
-			want := uint8(signed.Version3)
-			if len(upgraded) >= 2 && node.Program != released {
-				want = signed.Version4
-			}
+			const want = signed.VersionNewest
 			reader := n.clientAt(node, false)
 			failure := fmt.Sprintf("with %d of %d running nodes upgraded, %s serves no version %d", len(upgraded), len(running), node.Member.Node, want)
 			n.await(failure, func() bool { // the nodes may have to elect a leader first

@@ -2,6 +2,7 @@ package programtest
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -11,13 +12,23 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
-// previousRelease is the commit of release 0.8.0, from which a rolling upgrade must work.
-const previousRelease = "ec4d47ed"
+// previousRelease is the commit of release 0.9.0, from which a rolling upgrade must work.
+const previousRelease = "10cfb50d"
 
-// ReleasedNode returns the path of the previous release's custodyd. The first call builds that program from the
-// repository's history.
+// releasedPrograms is the absolute path of a folder in which 'make released' has built the previous release.
+var releasedPrograms = os.Getenv("CUSTODY_RELEASED_PROGRAMS")
+
+// ReleasedNode returns the path of the previous release's custodyd. Unless CUSTODY_RELEASED_PROGRAMS names its folder,
+// the first call builds that program from the repository's history.
 func ReleasedNode(tb testing.TB) string {
 	tb.Helper()
+	if releasedPrograms != "" {
+		program := filepath.Join(releasedPrograms, "custodyd")
+		if _, err := os.Stat(program); err != nil {
+			tb.Fatalf("CUSTODY_RELEASED_PROGRAMS: %v; run 'make released'", err)
+		}
+		return program
+	}
 	if run(workDir, "git", "cat-file", "-e", previousRelease) != nil {
 		suitetest.Missing(tb, "mixed builds need git, and commit %s in the history", previousRelease)
 	}

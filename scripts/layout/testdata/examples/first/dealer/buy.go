@@ -4,24 +4,30 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// watchTimeout keeps a node that has gone silent from hiding new offers for long.
-const watchTimeout = time.Minute
-
-// buy accepts the seller's open offers. With follow, it does so again whenever an entry concerns the dealer.
+// buy accepts the seller's open offers. With follow, it does so again whenever the dealer's goods or offers change.
+// The dealer refuses to accept goods with a stop, such as a recall.
 func buy(ctx context.Context, dealer *client.Dealer, box *outbox, seller ledger.PartyID, follow bool) error {
 	// An acceptance that was recorded just before a crash has closed its offer, but still lacks its receipt.
 	if err := box.resume(ctx); err != nil {
 		return err
 	}
+	var next uint64
+	err := retry(ctx, func() error {
+		status, err := dealer.Status(ctx)
+		next = status.GetSize()
+		return err
+	})
+	if err != nil {
+		return err
+	}
 	for {
-		items, size, err := listOffered(ctx, dealer)
+		items, err := listOffered(ctx, dealer)
 		if err != nil {
 			return err
 		}
@@ -33,7 +39,11 @@ func buy(ctx context.Context, dealer *client.Dealer, box *outbox, seller ledger.
 		if !follow {
 			return nil
 		}
-		if err := retry(ctx, func() error { return awaitEntry(ctx, dealer, size) }); err != nil {
+		err = retry(ctx, func() (err error) {
+			next, err = awaitChanges(ctx, dealer, next)
+			return err
+		})
+		if err != nil {
 			return err
 		}
 	}
@@ -57,15 +67,11 @@ func accept(ctx context.Context, dealer *client.Dealer, box *outbox, seller ledg
 	return nil
 }
 
-// listOffered returns the items that are offered to the dealer. An offer that the list lacks has an index of size or more.
-func listOffered(ctx context.Context, dealer *client.Dealer) (items []*custodyv1.ItemView, size uint64, err error) {
+// listOffered returns the items that are offered to the dealer.
+func listOffered(ctx context.Context, dealer *client.Dealer) (items []*custodyv1.ItemView, err error) {
 	buyer := dealer.Party()
 	err = retry(ctx, func() error {
-		status, err := dealer.Status(ctx)
-		if err != nil {
-			return err
-		}
-		items, size = nil, status.Size
+		items = nil
 		for item, err := range dealer.ListItems(ctx, client.ItemQuery{OfferedTo: &buyer}, client.Linearizable) {
 			if err != nil {
 				return err
@@ -74,19 +80,25 @@ func listOffered(ctx context.Context, dealer *client.Dealer) (items []*custodyv1
 		}
 		return nil
 	})
-	return items, size, err
+	return items, err
 }
 
-// awaitEntry returns when an entry from the index on concerns the dealer, or after watchTimeout.
-func awaitEntry(ctx context.Context, dealer *client.Dealer, from uint64) error {
-	ctx, cancel := context.WithTimeout(ctx, watchTimeout)
-	defer cancel()
-	var err error
-	for _, err = range dealer.WatchMine(ctx, from) {
-		break
+// awaitChanges waits until goods have changed from an index on, reports those with bad news, and returns the next index.
+func awaitChanges(ctx context.Context, dealer *client.Dealer, from uint64) (next uint64, err error) {
+	for changes, err := range dealer.WatchChanges(ctx, from) {
+		if err != nil {
+			return from, err
+		}
+		summaries, err := dealer.Summaries(ctx, changes.Items...)
+		if err != nil {
+			return from, err
+		}
+		for item, signed := range summaries {
+			for _, concern := range signed.Body.Concerns.Adverse() {
+				fmt.Printf("item %s has a %s: %s\n", item, concern.Rank, concern.Code)
+			}
+		}
+		return changes.Next, nil
 	}
-	if deadline, _ := ctx.Deadline(); !time.Now().Before(deadline) {
-		return nil
-	}
-	return err
+	return from, ctx.Err()
 }
