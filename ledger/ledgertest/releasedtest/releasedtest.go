@@ -34,7 +34,7 @@ func Versions(t testing.TB) []string {
 	return commits
 }
 
-// The archives of a version. Both have the nodes as node/nodetest/localnet lays them out:
+// The archives of a version. All have the nodes as node/nodetest/localnet lays them out:
 // genesis.json, and for each node a folder with identity, data and custodyd.yaml.
 const (
 	// Ledger has three nodes that ended well, and every other kind of file.
@@ -42,6 +42,8 @@ const (
 	// Killed has the nodes as they were some time before, ended with SIGKILL in the
 	// middle of an import: part of the entries lies in raft's log only. Only 652f64c has one.
 	Killed = "killed"
+	// Kept has books on rules version 4 with corrections that the ledger lacks. Only 10cfb50d has one.
+	Kept = "kept"
 )
 
 // Unpack writes an archive of a version into a folder that is there.

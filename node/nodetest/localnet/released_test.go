@@ -32,21 +32,30 @@ func TestReleased(t *testing.T) {
 	const commit = "652f64c"
 	t.Run(commit+"/killed", func(t *testing.T) { releasedKilled(t, commit) })
 	t.Run("350d5ede/alone", func(t *testing.T) { releasedAlone(t, "350d5ede") })
-	if !suitetest.Long() { // most of the time of the others goes into opening real keys
-		return
+
+	// Most of the time of the other releases goes into opening real keys.
+	runLong := func(name string, test func(*testing.T)) {
+		t.Run(name, func(t *testing.T) {
+			suitetest.NeedLong(t)
+			test(t)
+		})
 	}
-	t.Run(commit+"/files", func(t *testing.T) { releasedFiles(t, commit) })
-	t.Run(commit+"/ledger", func(t *testing.T) { releasedLedger(t, commit) })
-	t.Run(commit+"/shop", func(t *testing.T) { releasedShopOnFirstRules(t, commit) })
-	t.Run("4e1d08d", func(t *testing.T) { releasedShops(t, "4e1d08d") })
-	t.Run("c7ac53a6/data", func(t *testing.T) { releasedPilot(t, "c7ac53a6", false) })
-	t.Run("c7ac53a6/backup", func(t *testing.T) { releasedPilot(t, "c7ac53a6", true) })
-	t.Run("350d5ede/confidential", func(t *testing.T) { releasedConfidential(t, "350d5ede") })
-	t.Run("db0827aa/members", func(t *testing.T) { releasedLateNews(t, "db0827aa") })
-	t.Run("db0827aa/alone", func(t *testing.T) { releasedReply(t, "db0827aa") })
-	t.Run("4746d3ee/members", func(t *testing.T) { releasedRevisions(t, "4746d3ee") })
-	t.Run("4746d3ee/alone", func(t *testing.T) { releasedNewSheet(t, "4746d3ee") })
-	t.Run("ec4d47ed", func(t *testing.T) { releasedAsShipped(t, "ec4d47ed") })
+	runLong(commit+"/files", func(t *testing.T) { releasedFiles(t, commit) })
+	runLong(commit+"/ledger", func(t *testing.T) { releasedLedger(t, commit) })
+	runLong(commit+"/shop", func(t *testing.T) { releasedShopOnFirstRules(t, commit) })
+	runLong("4e1d08d", func(t *testing.T) { releasedShops(t, "4e1d08d") })
+	runLong("c7ac53a6/data", func(t *testing.T) { releasedPilot(t, "c7ac53a6", false) })
+	runLong("c7ac53a6/backup", func(t *testing.T) { releasedPilot(t, "c7ac53a6", true) })
+	runLong("350d5ede/confidential", func(t *testing.T) { releasedConfidential(t, "350d5ede") })
+	runLong("db0827aa/members", func(t *testing.T) { releasedLateNews(t, "db0827aa") })
+	runLong("db0827aa/alone", func(t *testing.T) { releasedReply(t, "db0827aa") })
+	runLong("4746d3ee/members", func(t *testing.T) { releasedRevisions(t, "4746d3ee") })
+	runLong("4746d3ee/alone", func(t *testing.T) { releasedNewSheet(t, "4746d3ee") })
+	runLong("ec4d47ed", func(t *testing.T) { releasedAsShipped(t, "ec4d47ed") })
+	runLong("10cfb50d/answers", func(t *testing.T) { releasedAnswers(t, "10cfb50d") })
+	runLong("10cfb50d/kept", func(t *testing.T) { releasedKeptFigures(t, "10cfb50d") })
+	runLong("10cfb50d/misread", func(t *testing.T) { releasedKeptCountry(t, "10cfb50d") })
+	runLong("10cfb50d/alone", func(t *testing.T) { releasedDefaultBackups(t, "10cfb50d") })
 }
 
 // released is an unpacked archive, in which today's custody is run.
