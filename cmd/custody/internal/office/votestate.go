@@ -23,7 +23,7 @@ const (
 type VoteState struct {
 	client.Members
 	NodePolicy   *custodyv1.GetPolicyResponse
-	NodeProgress *custodyv1.GetProgressResponse // nil from a follower or an older node
+	NodeProgress *custodyv1.GetProgressResponse // nil from a follower
 	NoLeader     bool                           // the latest votes may be missing
 	Advice       VoteAdvice
 }

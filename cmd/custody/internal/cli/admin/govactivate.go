@@ -100,9 +100,6 @@ func (t *act) activateLater(namesFile, leaveBehind bool) error {
 func (t *act) activate(r ledger.Resolution, next uint32, leaveBehind bool) error {
 	ctx := t.cmd.Context()
 	if err := t.client.SubmitResolution(ctx, r.Encode(), leaveBehind); err != nil {
-		if t.NodeProgress == nil {
-			return &cli.ExitError{Code: cli.ExitCode(err), Err: err, Hint: "Upgrade every node first; 'custodyd status -o json' shows their releases."}
-		}
 		return err
 	}
 	_, _ = fetchState(ctx, t.app, t.client) // so that the next command has the proof

@@ -116,7 +116,7 @@ func (a nodeAnswer) trouble() business.Warning {
 	w := business.Warning{Code: DraftNodeMissed, Message: "The node of " + a.node.Association}
 	switch refused, ok := errors.AsType[*client.Refused](a.err); {
 	case ok && refused.Reason == client.ReasonMethodClosed:
-		w.Message += " keeps no drafts: it needs an upgrade, or its mailbox is off."
+		w.Message += " keeps no drafts: its mailbox is off."
 		w.Routine = true
 	case ok:
 		w.Message += fmt.Sprintf(" refused: %s.", refused.Message)

@@ -74,9 +74,6 @@ type Declared struct {
 	// NotSigned says why a declaration is unsigned although the request asked to sign it.
 	NotSigned error
 
-	// Unsignable says why no signature of the declarant can go with these summaries, or is nil.
-	Unsignable error
-
 	// MissingWitnesses names the witnesses under whose policy the proof does not pass. Notes says so too.
 	MissingWitnesses []string
 	// NotWitnessed warns the signer that the receipt of some goods lacks a witness that this computer demands.
@@ -97,10 +94,6 @@ func (s *Service) Declare(ctx context.Context, r DeclareRequest) (*Declared, err
 	d, err := s.declare(ctx, r, nil)
 	if err != nil || !r.Sign {
 		return d, err
-	}
-	if !d.CanSign() {
-		d.NotSigned = d.Unsignable
-		return d, nil
 	}
 	fetched := s.core.Now()
 	signer, err := s.core.Signer()
@@ -231,9 +224,6 @@ func (s *Service) declare(ctx context.Context, r DeclareRequest, unrelated []led
 	}
 	if d.Proof, err = declaration.New(own, batches); err != nil {
 		return nil, err
-	}
-	if d.IsUnsignable() {
-		d.Unsignable = tooOldToSignAsShipped(shippedGoods{s}.lineNames(goods, goods.outdated))
 	}
 	private, err := s.core.SyncedPrivateConcerns(ctx, slices.AppendSeq(slices.Clone(ids), maps.Keys(goods.lineOfPart))...)
 	if err != nil {

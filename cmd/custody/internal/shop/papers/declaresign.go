@@ -27,13 +27,8 @@ func notConfirmedAsShipped(line string) error {
 		"confirm that you own or hold the goods, or once owned them; sign the statements by hand", line)
 }
 
-func tooOldToSignAsShipped(lines string) error {
-	return fault.New(ChangedSinceShipped, "", "the record of %s has changed since the shipment, so your digital signature needs summaries "+
-		"of version 4, which too few nodes sign; declare again when the associations have upgraded, or sign the statements by hand", lines)
-}
-
 // CanSign reports whether SignDeclared applies.
-func (d *Declared) CanSign() bool { return d.Unsignable == nil && !d.Signed }
+func (d *Declared) CanSign() bool { return !d.Signed }
 
 // SignDeclared signs a declaration that somebody has read, if it still holds: an endorsement shows that the goods have
 // not moved, but not that they have no news. With an error, the result is nil or today's declaration, unsigned.

@@ -45,11 +45,10 @@ const letterFormat = "custody-shipment/v1\n"
 
 // letterBody has one of its fields. Readers ignore fields that they do not know.
 type letterBody struct {
-	Manifest *manifest   `json:"manifest,omitzero"`
-	Keep     *keepNotice `json:"keep,omitzero"`
-	Revision *revision   `json:"revision,omitzero"`
-	// Release 0.8.0 refuses a letter with only this field, so the letter comes again until its receiver has upgraded.
-	Late *unrecorded.LateWarnings `json:"late,omitzero"`
+	Manifest *manifest                `json:"manifest,omitzero"`
+	Keep     *keepNotice              `json:"keep,omitzero"`
+	Revision *revision                `json:"revision,omitzero"`
+	Late     *unrecorded.LateWarnings `json:"late,omitzero"`
 }
 
 func (b letterBody) hasOneField() bool {

@@ -52,7 +52,8 @@ type manifest struct {
 	Lines    []manifestLine `json:"lines"`
 	// FootText is the sender's standing text for invoices and memos.
 	FootText string `json:"foot_text,omitzero"`
-	// ReadsRequests is always sent, because release 0.8.0 mails requests for origins only to a member that has sent it.
+	// ReadsRequests is set only in the stored manifests of releases up to 0.9.0. Such a manifest must keep its bytes
+	// when it is posted again, or its receiver refuses it as ManifestReplayed.
 	ReadsRequests bool `json:"reads_requests,omitzero"`
 	// Digest, in the receiver's book, is the hash of the letter that it came in.
 	Digest string `json:"digest,omitzero"`
@@ -159,7 +160,7 @@ func (l *listing) Enclose(signed []planning.Signed) (encoded []json.RawMessage, 
 			if err != nil {
 				return nil, err
 			}
-			byID[id] = &manifest{Shipment: id, From: event.Party, To: wire.PartyID(offer.To), Number: listingOf(p).number, Sender: sender, ReadsRequests: true}
+			byID[id] = &manifest{Shipment: id, From: event.Party, To: wire.PartyID(offer.To), Number: listingOf(p).number, Sender: sender}
 			if byID[id].FootText, err = l.book.InvoiceTextOn(time.Time{}); err != nil {
 				return nil, err
 			}

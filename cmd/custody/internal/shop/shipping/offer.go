@@ -119,7 +119,7 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 		}
 	}
 	o.Price = o.Price.Times(cmp.Or(o.Part.GetCount(), p.Goods.Raw().View.GetMatter().GetCount()))
-	if o.Price.Is(money.PerGram) { // Receivers with release 0.8.0 expect the total.
+	if o.Price.Is(money.PerGram) { // The book's trades can total only a price per carat.
 		o.Price = o.Price.For(1, cmp.Or(o.Part.GetMicrograms(), book.PricedWeight(o.Price, p.Goods.Raw())))
 	}
 	purpose := business.Purpose{Mode: o.Mode, ForCredit: o.forCredit}

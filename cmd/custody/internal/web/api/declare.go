@@ -104,7 +104,7 @@ func declarationWarnings(d *papers.Declared) []business.Warning {
 			all = append(all, business.Warning{Code: a.Code, Routine: a.Rank < summary.Warning, Message: a.Text})
 		}
 	}
-	if why := cmp.Or(d.NotSigned, d.Unsignable); why != nil {
+	if why := d.NotSigned; why != nil {
 		all = append(all, business.Warning{Code: papers.ChangedSinceShipped, Routine: true, Message: "The proof is unsigned: " + why.Error() + "."})
 	}
 	for _, note := range d.Notes {
