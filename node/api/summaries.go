@@ -248,17 +248,10 @@ func summarySubjects(
 	return subjects, past.Err()
 }
 
-// summaryFile returns a verified file with one summary, of at least a size and at most a version.
+// summaryFile returns a verified file with one summary, of the given version and at least the given size.
 func (s *ledgerService) summaryFile(ctx context.Context, subject *custodyv1.SummarySubject, size uint64, version uint32) ([]byte, error) {
-	if s.config.SummarySigner == nil {
-		return nil, contract.ErrNoSummaries
-	}
 	asked := &custodyv1.GatherSummariesRequest{Version: version, Subjects: []*custodyv1.SummarySubject{subject}, AtLeastSize: size}
 	gathered, err := s.gatherSummaries(ctx, asked)
-	for errors.Is(err, contract.ErrNoSummaries) && asked.Version > signed.Version {
-		asked.Version--
-		gathered, err = s.gatherSummaries(ctx, asked)
-	}
 	if err != nil {
 		return nil, err
 	}

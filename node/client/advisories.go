@@ -54,7 +54,7 @@ func (c *Client) advisories(ctx context.Context, subjects []*custodyv1.AdvisoryS
 	for batch := range slices.Chunk(subjects, contract.AdvisorySubjectsMax) {
 		seen := c.FinalSeen()
 		request := &custodyv1.GetAdvisoriesRequest{Subjects: batch, AtLeastSize: least}
-		_, err := c.withAnyRelease(ctx, func(ctx context.Context, n *node) error {
+		_, err := c.with(ctx, reading, func(ctx context.Context, n *node) error {
 			return n.checked.recent(ctx, func(ctx context.Context) (uint64, error) {
 				return c.advisoriesFrom(ctx, n, request, seen, lists)
 			})

@@ -87,7 +87,7 @@ func (t *call) round(ctx context.Context, kind callKind, op func(context.Context
 			s.repeat(f)
 			continue
 		}
-		if !ours && t.skips(f.node, a, err) {
+		if !ours && t.skips(f.node, a) {
 			s.failed(f, true)
 			continue
 		}
@@ -108,14 +108,10 @@ func (t *call) round(ctx context.Context, kind callKind, op func(context.Context
 	}
 }
 
-// skips reports whether the call goes on to the next node although a node has refused it. It does so if the node is of
-// an earlier release (see withAnyRelease), and if the node takes a new login for ended, which its clock may cause.
-func (t *call) skips(n *node, a answer, err error) bool {
-	refusal, isUnsupported := errors.AsType[unsupportedError](err)
-	if isUnsupported {
-		a = classify(refusal.error)
-	}
-	if isUnsupported || a.reason == ReasonLoginEnded {
+// skips reports whether the call goes on to the next node although a node has refused it. It does so if the node takes
+// a new login for ended, which its clock may cause.
+func (t *call) skips(n *node, a answer) bool {
+	if a.reason == ReasonLoginEnded {
 		t.skipped = cmp.Or(t.skipped, a.refused(n.address))
 		return true
 	}

@@ -17,7 +17,7 @@ import (
 // demands a witness.
 //
 // The goods are the subjects of 1 to [signed.GoodsMax] summaries. Check the relations in the result, because one
-// may be [signed.Unrelated] or [signed.Outdated]. The error matches [ErrNoSummaries] if too few nodes can sign.
+// may be [signed.Unrelated] or [signed.Outdated]. The error matches [ErrNoSummaries] if the node signs none.
 func (c *Client) Endorse(ctx context.Context, d signed.Declarant, goods []signed.Subject) ([]byte, *signed.Endorsement, error) {
 	if len(goods) == 0 || len(goods) > signed.GoodsMax {
 		return nil, nil, fmt.Errorf("a declaration has 1 to %d items, not %d", signed.GoodsMax, len(goods))
@@ -72,7 +72,7 @@ func (c *Client) endorseRun(ctx context.Context, run signed.Run, preferred *chec
 	if preferred != nil {
 		request.Size, seen = preferred.Size, preferred.Size
 	}
-	_, err = c.withAnyRelease(ctx, func(ctx context.Context, n *node) error {
+	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
 		ask := func(ctx context.Context) (uint64, error) {
 			response, err := custodyv1.NewSummaryServiceClient(n.checked).GetEndorsement(ctx, request)
 			if err != nil {

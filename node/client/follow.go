@@ -84,7 +84,7 @@ func (t *call) followRound(ctx context.Context, progress func() uint64, run func
 			s.repeat(f)
 			continue
 		}
-		if !ours && t.skips(f.node, a, err) {
+		if !ours && t.skips(f.node, a) {
 			s.failed(f, true)
 			continue
 		}

@@ -191,7 +191,7 @@ func (c *Client) membersAt(ctx context.Context, note *checkpoint.Note) (members 
 	ctx, cancel := context.WithTimeout(ctx, membersAtTimeout)
 	defer cancel()
 	request := &custodyv1.GetPolicyProofRequest{Note: note.Encode()}
-	_, err = c.withAnyRelease(ctx, func(ctx context.Context, n *node) error {
+	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
 		stream, err := n.audit.GetPolicyProof(ctx, request)
 		if err != nil {
 			return err

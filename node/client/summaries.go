@@ -14,8 +14,8 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// ErrNoSummaries means that too many nodes run a release that does not sign summaries. It says nothing about the
-// goods. An error that matches it is also a [*Refused].
+// ErrNoSummaries means that the node does not sign the version of summaries that the client needs. It says nothing about
+// the goods. An error that matches it is also a [*Refused].
 var ErrNoSummaries = errors.New("the ledger's nodes do not sign summaries yet")
 
 // Summaries returns the signed summary of each item: its origin, documents and concerns, without the names of
@@ -29,8 +29,7 @@ var ErrNoSummaries = errors.New("the ledger's nodes do not sign summaries yet")
 // Any number of items may be named. The result lacks items that the caller may not see, and items whose history is
 // too large to summarize. A missing summary says nothing about the goods.
 //
-// The client asks for the newest version of summaries, and steps down by one while too few nodes sign a version;
-// see [Client.SummaryVersion]. The error matches [ErrNoSummaries] if too few nodes sign any accepted version.
+// The client accepts only the newest version of summaries. The error matches [ErrNoSummaries] if the node lacks it.
 func (c *Client) Summaries(ctx context.Context, items ...ledger.ItemID) (map[ledger.ItemID]*signed.Summary, error) {
 	return c.summaries(ctx, namedEntries{}, items)
 }
@@ -122,13 +121,12 @@ type summarized struct {
 	stated Stated // its note, policy and signers
 }
 
-// SummaryVersion returns the newest version of summaries that the client has verified or was told to require, or 0
-// if there is none. The client accepts no older version, so that a node cannot hide information that was reported
-// after a sale. Verifying a later version raises it only to 2, so that summaries keep coming while nodes are upgraded.
+// SummaryVersion returns 0 until the client has verified a summary, and then 2, the first version that has information
+// reported after a sale. [Client.RequireSummaryVersion] can raise the result.
 func (c *Client) SummaryVersion() uint8 { return uint8(c.summaryVersion.Load()) }
 
-// RequireSummaryVersion makes the client refuse summaries of a version older than the given one. Save
-// [Client.SummaryVersion] when your program ends, and pass it here at the next start.
+// RequireSummaryVersion raises [Client.SummaryVersion], for example to the value that an earlier run has saved. The
+// client refuses every version but the newest, with or without this call.
 func (c *Client) RequireSummaryVersion(version uint8) {
 	for known := c.summaryVersion.Load(); known < uint32(version); known = c.summaryVersion.Load() {
 		c.summaryVersion.CompareAndSwap(known, uint32(version))
@@ -146,10 +144,10 @@ type ChangedSummaries struct {
 
 // ListChangedSummaries returns the goods whose summaries may have changed through an entry on other goods, such as
 // a late report on the lot that they came from. It examines the entries from the index since on. It covers the
-// goods that the party owns or holds, those that it sold to non-members and, unless the node runs release 0.8.0,
-// those that it is offered. [Client.ListChanged] lists the changes by an item's own entries.
+// goods that the party owns or holds, those that it is offered, and those that it sold to non-members.
+// [Client.ListChanged] lists the changes by an item's own entries.
 func (c *Client) ListChangedSummaries(ctx context.Context, party ledger.PartyID, since uint64) (changed ChangedSummaries, err error) {
-	_, err = c.withAnyRelease(ctx, func(ctx context.Context, n *node) error {
+	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) error {
 		request := &custodyv1.ListChangedSummariesRequest{Party: party[:], Since: since}
 		response, err := custodyv1.NewSummaryServiceClient(n.checked).ListChangedSummaries(ctx, request)
 		changed = ChangedSummaries{All: response.GetAll(), Size: response.GetSize()}
@@ -172,34 +170,28 @@ func (c *Client) askSummaries(ctx context.Context, token string, named namedEntr
 	})
 }
 
-// askSummariesOnce makes one request: for items or, if there is a token, for the one item of that link. It asks a node
-// for each version that the client accepts, the newest first, before it turns to the next node.
+// askSummariesOnce makes one request: for items or, if there is a token, for the one item of that link.
 func (c *Client) askSummariesOnce(
 	ctx context.Context, token string, named namedEntries, items ...ledger.ItemID,
 ) (answer summarized, err error) {
 	seen := c.FinalSeen()
-	_, err = c.withAnyRelease(ctx, func(ctx context.Context, n *node) (err error) {
-		for version := uint8(signed.VersionNewest); ; version-- {
-			answer, err = c.askVersion(ctx, n, seen, version, token, named, items)
-			if err == nil && len(answer.found) > 0 {
-				c.RequireSummaryVersion(min(version, signed.Version2))
-			}
-			oldest := max(c.SummaryVersion(), signed.Version)
-			if !isUnsupported(err) || version <= oldest {
-				return err
-			}
+	_, err = c.with(ctx, reading, func(ctx context.Context, n *node) (err error) {
+		answer, err = c.askNodeForSummaries(ctx, n, seen, token, named, items)
+		if err == nil && len(answer.found) > 0 {
+			c.RequireSummaryVersion(signed.Version2)
 		}
+		return err
 	})
 	return answer, orNoSummaries(err)
 }
 
-// askVersion returns one node's verified answer, which must not be older than the final size that was seen.
-func (c *Client) askVersion(
-	ctx context.Context, n *node, seen uint64, version uint8, token string, named namedEntries, items []ledger.ItemID,
+// askNodeForSummaries returns one node's verified answer, which must not be older than the final size that was seen.
+func (c *Client) askNodeForSummaries(
+	ctx context.Context, n *node, seen uint64, token string, named namedEntries, items []ledger.ItemID,
 ) (answer summarized, err error) {
 	err = n.checked.recent(ctx, func(ctx context.Context) (uint64, error) {
 		answer = summarized{}
-		stated, err := requestSummaries(ctx, n, version, token, named, items)
+		stated, err := requestSummaries(ctx, n, token, named, items)
 		if err != nil || len(stated) == 0 {
 			return seen, err
 		}
@@ -208,7 +200,7 @@ func (c *Client) askVersion(
 			return 0, err
 		}
 		answer.stated = Stated{Note: note, Policy: policy, By: by}
-		answer.found, err = c.checkSummaries(n, version, named, items, stated, note, policy)
+		answer.found, err = c.checkSummaries(n, named, items, stated, note, policy)
 		return note.Size, err
 	})
 	return answer, err
@@ -222,7 +214,7 @@ func orNoSummaries(err error) error {
 }
 
 func (c *Client) checkSummaries(
-	n *node, version uint8, named namedEntries, items []ledger.ItemID,
+	n *node, named namedEntries, items []ledger.ItemID,
 	stated []*custodyv1.FinalStatement, note *checkpoint.Note, policy ledger.Policy,
 ) (map[ledger.ItemID]*signed.Summary, error) {
 	found := make(map[ledger.ItemID]*signed.Summary, len(stated))
@@ -233,7 +225,7 @@ func (c *Client) checkSummaries(
 			return nil, n.tampered("a summary").because(err)
 		}
 		at := slices.Index(items, s.Item)
-		if at < 0 || s.Version != version || s.Ledger != c.id || s.Size != note.Size || s.Root != note.Root {
+		if at < 0 || s.Version != signed.VersionNewest || s.Ledger != c.id || s.Size != note.Size || s.Root != note.Root {
 			return nil, n.tampered("a summary of something else")
 		}
 		if cutOff := named.cutOffs[s.Item]; cutOff != 0 && (s.CutOff != cutOff || s.Portion) {
@@ -251,9 +243,9 @@ func (c *Client) checkSummaries(
 
 // requestSummaries returns a node's unverified answer. The first statement has the note.
 func requestSummaries(
-	ctx context.Context, n *node, version uint8, token string, named namedEntries, items []ledger.ItemID,
+	ctx context.Context, n *node, token string, named namedEntries, items []ledger.ItemID,
 ) (stated []*custodyv1.FinalStatement, err error) {
-	request := &custodyv1.GetSummariesRequest{Version: uint32(version), Link: token}
+	request := &custodyv1.GetSummariesRequest{Version: signed.VersionNewest, Link: token}
 	if token == "" {
 		for _, id := range items {
 			request.Items = append(request.Items, id[:])

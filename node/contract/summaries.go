@@ -11,8 +11,8 @@ import (
 // SummarySubjectsMax is the number of items that one request for summaries may name.
 const SummarySubjectsMax = 1000
 
-// ErrNoSummaries means that too few nodes run a release that signs the version asked for.
-var ErrNoSummaries = errors.New("too few nodes sign summaries of this version; their associations must upgrade them")
+// ErrNoSummaries means that a node does not sign summaries of the version asked for.
+var ErrNoSummaries = errors.New("this node does not sign summaries of this version; its association must upgrade it")
 
 // SignedSummary parses a summary and orders its signatures. It does not verify them.
 func SignedSummary(policy ledger.Policy, stated *custodyv1.FinalStatement) (*signed.Summary, error) {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -31,11 +30,7 @@ const (
 type batch struct {
 	name        string // plural
 	payloadType string
-	large       bool  // it may take long to compute
-	unsupported error // for a quorum that is not upgraded yet; nil if every node signs this kind of batch
-	// hasFallback means that callers can ask for something that older releases sign. The error is then unsupported too
-	// if the quorum fails for their sake, as while the second of three nodes is being upgraded.
-	hasFallback bool
+	large       bool // it may take long to compute
 	// compute is called once the size is final.
 	compute func(ctx context.Context, size uint64) ([][]byte, error)
 	// ask requests another node's signatures.
@@ -177,7 +172,7 @@ func (s *Cosigner) collectBatch(ctx context.Context, b batch, size uint64) ([]*c
 	for i, payload := range payloads {
 		statements[i] = &custodyv1.FinalStatement{Payload: payload}
 	}
-	var signed, older int
+	var signed int
 	add := func(node string, signatures [][]byte) {
 		for i, statement := range statements {
 			statement.Signatures = append(statement.Signatures, &custodyv1.NodeSignature{NodeId: node, Signature: signatures[i]})
@@ -189,19 +184,12 @@ func (s *Cosigner) collectBatch(ctx context.Context, b batch, size uint64) ([]*c
 	}
 	for signed < quorum {
 		r.askUntil(ctx, quorum-signed)
-		// Give up if nodes with an older release, which lack this call, keep the quorum out of reach.
-		if len(policy.Nodes)-older < quorum || b.hasFallback && r.awaiting == 0 && signed+older >= quorum {
-			return nil, b.unsupported
-		}
 		if r.awaiting == 0 {
 			return nil, unstated(codes.Unavailable, NoQuorum, "%d of %d nodes signed the same %s at size %d", signed, quorum, b.name, size)
 		}
 		select {
 		case a := <-r.answers:
 			r.awaiting--
-			if b.unsupported != nil && status.Code(a.err) == codes.Unimplemented {
-				older++
-			}
 			if a.err != nil {
 				s.logger.Debug("failed to get a batch signed", "kind", b.name, "node", a.node.ID, "error", a.err)
 			} else if err := s.verifyBatch(b, a.node, payloads, a.signatures); err != nil {

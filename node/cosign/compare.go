@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -136,24 +135,11 @@ func (s *Cosigner) exchangeHeads(ctx context.Context, node string, request *cust
 	if err != nil {
 		return nil, err
 	}
-	s.heads.noteAnswer(node, s.headIn(response), before)
+	s.heads.noteAnswer(node, s.heads.read(response.Head), before)
 	if time.Since(began) < compareTimeout {
 		s.heads.setLate(node, false)
 	}
 	return response, nil
-}
-
-// headIn returns the head of the node that gave an answer. Releases before 0.9.0 show only a signed note, whose
-// signature is not checked: the connection proves who answers, and the peer may have keys that this ledger lacks.
-func (s *Cosigner) headIn(response *custodyv1.HeadsResponse) treeHead {
-	if response.Head != nil {
-		return s.heads.read(response.Head)
-	}
-	note, err := checkpoint.ParseNote(response.Own)
-	if err != nil || note.Origin != s.members().InForce.Origin {
-		return treeHead{}
-	}
-	return treeHead{note.Size, note.Root}
 }
 
 // headsThatCount returns the last head that was heard from each other member, or no head where that one is ignored.

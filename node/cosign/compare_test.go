@@ -273,18 +273,6 @@ func TestQuorumsThatMayShareOneNode(t *testing.T) {
 	}
 }
 
-func TestPeerOfAnEarlierReleaseShowsItsHeadInItsNote(t *testing.T) {
-	inSplitWorld(t, func(t *testing.T, w *world, a, b *testNode) {
-		w.onHeads(func(_ context.Context, _, to string, _ deliverHeads) (*custodyv1.HeadsResponse, error) {
-			response := w.node(to).cosigner.Heads("", nil)
-			response.Head = nil
-			return response, nil
-		})
-		a.wantAnswer(t, "the first history", "")
-		b.wantAnswer(t, "the second history", NotSigning)
-	})
-}
-
 // A newcomer, node-2, replaces node-3. It starts while node-0 is down, which a majority allows.
 func TestNewcomerThatMissesItsHandoverNeedsEveryPeer(t *testing.T) {
 	for name, signsHandover := range map[string]bool{"a true newcomer": true, "an image from before the handover": false} {

@@ -35,7 +35,7 @@ func (s *Cosigner) SignEndorsement(ctx context.Context, request *custodyv1.SignE
 
 func (s *Cosigner) endorsementBatch(d *custodyv1.Declaration) batch {
 	return batch{
-		name: "endorsements", payloadType: signed.EndorsementType, unsupported: contract.ErrNoSummaries, large: len(d.GetGoods()) > smallBatch,
+		name: "endorsements", payloadType: signed.EndorsementType, large: len(d.GetGoods()) > smallBatch,
 		compute: func(ctx context.Context, size uint64) ([][]byte, error) {
 			if s.config.Endorse == nil {
 				return nil, contract.ErrNoSummaries

@@ -65,8 +65,7 @@ func (s *Cosigner) computeAt(ctx context.Context, size uint64, items int, comput
 // summaryBatch adds the time that it computes, and the withheld items, to a response.
 func (s *Cosigner) summaryBatch(version uint32, subjects []*custodyv1.SummarySubject, response *custodyv1.GatherSummariesResponse) batch {
 	return batch{
-		name: "summaries", eager: true, payloadType: signed.PayloadType, unsupported: contract.ErrNoSummaries, large: len(subjects) > smallBatch,
-		hasFallback: version > signed.Version,
+		name: "summaries", eager: true, payloadType: signed.PayloadType, large: len(subjects) > smallBatch,
 		compute: func(ctx context.Context, size uint64) ([][]byte, error) {
 			if s.config.Summarize == nil || !signsVersion(version) {
 				return nil, contract.ErrNoSummaries

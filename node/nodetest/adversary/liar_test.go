@@ -139,7 +139,7 @@ func (s *stub) Heads(context.Context, *custodyv1.HeadsRequest) (*custodyv1.Heads
 	s.liar.asked++
 	response := &custodyv1.HeadsResponse{NowMs: s.liar.clock.millis(0)}
 	if h := s.liar.heads; h != nil {
-		response.Own, response.Final, response.Yours = h.Own, h.Final, h.Yours
+		response.Head, response.Final, response.Yours = h.Head, h.Final, h.Yours
 		if h.NowMs != 0 {
 			response.NowMs = h.NowMs
 		}

@@ -41,7 +41,8 @@ func TestFalseHead(t *testing.T) {
 	leader, honest := n.leader()
 	l := n.corrupt(leader)
 	before := n.goesOn(trader)
-	l.answers(&custodyv1.HeadsResponse{Own: l.sign(n, n.head(1_000_000, merkle.Hash{1})).Encode()})
+	falseRoot := merkle.Hash{1}
+	l.answers(&custodyv1.HeadsResponse{Head: &custodyv1.ShownHead{Cluster: 1, Size: 1_000_000, Root: falseRoot[:]}})
 	n.stop(honest[0])
 	n.start(honest[0])
 	size := trader.sale().Index + 1

@@ -7,8 +7,6 @@ import (
 	"io"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 )
 
 // relay streams exactly want statements from the follower's node. add takes each response, and returns the count so far.
@@ -37,12 +35,4 @@ func relay[Request, Response any](
 		return fmt.Errorf("follower: the node returned %d signed statements, expected %d", got, want)
 	}
 	return nil
-}
-
-// orUnsupported returns unsupported if err says that the node lacks the method, and otherwise err.
-func orUnsupported(err, unsupported error) error {
-	if status.Code(err) == codes.Unimplemented {
-		return unsupported
-	}
-	return err
 }

@@ -5,7 +5,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -23,7 +22,7 @@ func (s Summaries) Summaries(ctx context.Context, request *custodyv1.GatherSumma
 		return len(all.Summaries)
 	}
 	if err := relay(ctx, s.Follower, s.Source.GatherSummaries, request, len(request.Subjects), add); err != nil {
-		return nil, orUnsupported(err, contract.ErrNoSummaries)
+		return nil, err
 	}
 	return all, nil
 }
@@ -31,5 +30,5 @@ func (s Summaries) Summaries(ctx context.Context, request *custodyv1.GatherSumma
 // Endorsement returns one run of an endorsement.
 func (s Summaries) Endorsement(ctx context.Context, request *custodyv1.GatherEndorsementRequest) (*custodyv1.FinalStatement, error) {
 	response, err := s.Source.GatherEndorsement(ctx, request)
-	return response.GetEndorsement(), orUnsupported(err, contract.ErrNoSummaries)
+	return response.GetEndorsement(), err
 }

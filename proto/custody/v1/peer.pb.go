@@ -983,7 +983,7 @@ type HeadsResponse struct {
 	// Set once the answering node has seen a final checkpoint that contradicts its
 	// own, larger one.
 	Fork *ForkProof `protobuf:"bytes,5,opt,name=fork,proto3" json:"fork,omitempty"`
-	// The answering node's head. Releases before 0.9.0 leave it out; own then stands for it.
+	// The answering node's head.
 	Head          *ShownHead `protobuf:"bytes,6,opt,name=head,proto3" json:"head,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -3,34 +3,21 @@ import { summariesMagic } from "../generated/verifier/index.js";
 import type { FinalStatement__Output } from "../generated/custody/v1/FinalStatement.js";
 import { bigEndian, sized } from "./bytes.js";
 import { type Connection, METADATA, STREAM_MS, within } from "./connection.js";
-import { classify, Refused, WrongProof } from "./errors.js";
+import { WrongProof } from "./errors.js";
 
 type Answer = { note?: Buffer; statements: FinalStatement__Output[] };
 
-const NEWEST_VERSION = 4;
-/** Version 1 is never asked for, because it hides what was reported after a sale. */
-const OLDEST_VERSION = 2;
+/** Only the newest version is accepted, because older versions lack warnings. */
+const VERSION = 4;
 
-/** Asks for the newest version, and steps down while too few nodes sign a version. */
 export async function fetchSummaries(node: Connection, items: Buffer[]): Promise<Answer> {
-  for (let version = NEWEST_VERSION; ; version--) {
-    try {
-      return await fetchVersion(node, items, version);
-    } catch (thrown) {
-      const error = classify(thrown);
-      if (!(error instanceof Refused) || error.reason !== "METHOD_CLOSED" || version === OLDEST_VERSION) throw error;
-    }
-  }
-}
-
-async function fetchVersion(node: Connection, items: Buffer[], version: number): Promise<Answer> {
   const answer: Answer = { statements: [] };
-  for await (const { note, summaries } of node.summaries.getSummaries({ version, items }, METADATA, within(STREAM_MS))) {
+  for await (const { note, summaries } of node.summaries.getSummaries({ version: VERSION, items }, METADATA, within(STREAM_MS))) {
     if (note.length > 0) answer.note = note;
     answer.statements.push(...summaries);
   }
-  if (answer.statements.some(({ payload }) => payload[0] !== version)) {
-    throw new WrongProof(`wrong proof: ${node.nodeId} sent a summary of another version than ${version}`);
+  if (answer.statements.some(({ payload }) => payload[0] !== VERSION)) {
+    throw new WrongProof(`wrong proof: ${node.nodeId} sent a summary of another version than ${VERSION}`);
   }
   return answer;
 }
