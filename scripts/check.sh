@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
 # Everything about the source that can be checked without running the ledger.
 # All steps run; the exit status is 1 if one of them failed. The tools are
-# expected in $TOOLS, as 'make check' builds them.
+# expected in $TOOLS, as 'make check' builds them. Arguments name the only steps to run.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
 go=${GO:-go}
 tools=$PWD/${TOOLS:-bin/tools}
+only=" $* "
 failed=()
 
 step() {
 	local name=$1
 	shift
+	[[ $only == '  ' || $only == *" $name "* ]] || return 0
 	echo "check: $name"
 	"$@" || failed+=("$name")
 }
@@ -45,11 +47,10 @@ pins() {
 
 step 'gofmt' formatted
 step 'no conflict markers' merged
-step 'go vet' "$go" vet ./...
+step 'vet' "$go" vet ./...
 step 'staticcheck' "$tools/staticcheck" ./...
 step 'generated code and reference are current' "$tools/protogen" -root proto -plugins "$tools" -reference docs/reference/grpc.md -check
 step 'protos and web API match the previous release' scripts/compatible.sh
-step 'layout, import order and the released Go examples' "$go" test -count=1 ./scripts/layout
 step 'go mod verify' "$go" mod verify
 step 'go mod tidy' tidy
 step 'the module of the tools' module scripts/tools

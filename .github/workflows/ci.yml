@@ -12,13 +12,8 @@ permissions:
 
 jobs:
   ci:
-    name: ${{ matrix.part }}
     runs-on: ubuntu-latest
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        part: [tests, race, system]
+    timeout-minutes: 90
     container:
       image: golang:1.27-bookworm
       options: --privileged --init # tests mount small file systems and make network namespaces
@@ -31,9 +26,9 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run ${{ matrix.part }}
+      - run: .ci/run
       - name: govulncheck # it needs the internet, so .ci/run leaves it out
-        if: ${{ !cancelled() && matrix.part == 'tests' }}
+        if: ${{ !cancelled() }}
         run: go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./...
 
   manual:
