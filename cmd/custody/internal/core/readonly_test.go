@@ -44,7 +44,7 @@ func TestBackupSignedByAReadOnlyKeyIsWrittenAnew(t *testing.T) {
 		}
 	}
 	wantRestored(1, "")
-	Must(0, s.SyncBook(ctx))
+	m.SyncBooks(s)
 	wantRestored(0, "555-0100")
 }
 

@@ -5,6 +5,7 @@
 package shoptest
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"os"
@@ -73,19 +74,22 @@ func (m Market) Open(author *client.Author) *Shop {
 	})})
 }
 
-// emptyBooks has the file of a new book by its owner. Most markets have the same ids, and a copy spares the migrations.
-var emptyBooks sync.Map
+// firstBook is the file of the first new book. Copying it spares later books the migrations.
+var firstBook struct {
+	once    sync.Once
+	owner   book.Owner
+	content []byte
+}
 
 func newBook(path string, owner book.Owner) *book.Book {
-	content, isKnown := emptyBooks.Load(owner)
-	if isKnown {
-		Must(0, os.WriteFile(path, content.([]byte), 0o600))
-	}
-	b := Must(book.Open(path, owner))
-	if !isKnown {
-		emptyBooks.Store(owner, Must(os.ReadFile(path)))
-	}
-	return b
+	firstBook.once.Do(func() {
+		Must(0, Must(book.Open(path, owner)).Close())
+		firstBook.owner, firstBook.content = owner, Must(os.ReadFile(path))
+	})
+	// A new book names its owner in one row, whose length is the same for every owner. Open checks that row.
+	row := func(o book.Owner) []byte { return []byte(o.Ledger.String() + o.Party.String()) }
+	Must(0, os.WriteFile(path, bytes.ReplaceAll(firstBook.content, row(firstBook.owner), row(owner)), 0o600))
+	return Must(book.Open(path, owner))
 }
 
 // RestartEmpty returns the same business on another computer.
@@ -111,7 +115,8 @@ func (m Market) Offline(s *Shop) *Shop {
 	return s
 }
 
-// Trader opens a shop with a letterhead, a mailbox and a key that needs no passphrase.
+// Trader opens a shop with a letterhead, a mailbox and a key that needs no passphrase. To save time, its book is not
+// backed up until the test calls SyncBooks or OtherComputer.
 func (m Market) Trader(name string) *Shop {
 	s := m.Open(m.Dealer())
 	key := m.KeyOf(s.Book.Party)
@@ -120,6 +125,7 @@ func (m Market) Trader(name string) *Shop {
 		Client: s.Client, Party: s.Book.Party, Key: key.Public().ID(), Dir: m.TB.TempDir(),
 		Signer: func() (sign.PrivateKey, error) { return key, nil },
 	})
+	Must(0, s.Syncer.BookSyncer().SetOff(true))
 	Must(s.Settings.SetLetterhead(book.Business{Name: name}))
 	return s.Fresh()
 }
@@ -132,9 +138,12 @@ func (m Market) OtherComputer(s *Shop) *Shop {
 	return other
 }
 
-// SyncBooks syncs the books of computers, in order.
+// SyncBooks switches on the backups of computers, and syncs their books in order.
 func (m Market) SyncBooks(all ...*Shop) {
 	for _, s := range all {
+		if syncer := s.Syncer.BookSyncer(); syncer != nil {
+			Must(0, syncer.SetOff(false))
+		}
 		Must(0, s.Fresh().SyncBook(m.TB.Context()))
 	}
 }
