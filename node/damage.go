@@ -37,13 +37,9 @@ func (n *Node) openStore() (err error) {
 	if err := datadir.KnownDamage(n.config.DataDir); err != nil {
 		return err
 	}
-	memTableBytes := uint64(n.options.LogFileBytes)
-	if n.options.Private != nil {
-		memTableBytes = privateMemTableBytes
-	}
 	n.store, err = datadir.OpenLedger(n.config.DataDir, store.Options{
 		CacheBytes: n.config.Limits.CacheBytes, ItemCacheBytes: n.config.Limits.ItemCacheBytes, Fatal: n.stopProcess, Log: n.logger,
-		MemTableBytes: memTableBytes,
+		MemTableBytes: uint64(n.options.logFileBytes()),
 	})
 	return err
 }

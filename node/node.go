@@ -526,7 +526,7 @@ func (n *Node) startReplica(identity *identity.Identity, folder datadir.Server) 
 		CheckSpace: n.disk.check, CheckFiles: n.folder.Check, Metrics: metrics, Logger: countRepeats(n.logger),
 		Clock: n.options.Clock, ConfirmedTime: cosigner.ConfirmedTime,
 		HeartbeatTimeout: n.config.Raft.HeartbeatTimeout, WriteTimeout: n.config.Raft.WriteTimeout, ApplyTimeout: n.config.Raft.ApplyTimeout,
-		LogFileBytes:   n.options.LogFileBytes,
+		LogFileBytes:   n.options.logFileBytes(),
 		SubmissionsMax: n.config.Limits.SubmissionsInFlight, Recorded: n.shares.Recorded,
 		Fatal: n.stopProcess,
 	})

@@ -7,8 +7,16 @@ import (
 	"github.com/custodyledger/custodyledger/node/host/backup"
 )
 
-// privateMemTableBytes is enough for the writes of one business.
-const privateMemTableBytes = 4 << 20
+// privateLogFileBytes is enough for the writes of one business.
+const privateLogFileBytes = 4 << 20
+
+// logFileBytes returns the size of the write-ahead files of raft and the store, or 0 for their defaults.
+func (o Options) logFileBytes() int {
+	if o.Private != nil {
+		return privateLogFileBytes
+	}
+	return o.LogFileBytes
+}
 
 var privateAddress = &net.UnixAddr{Net: "unix", Name: "private"}
 

@@ -58,7 +58,7 @@ func newHost(t *testing.T, confidential bool) *host {
 }
 
 func (h *host) start() {
-	h.running = must(node.Start(h.config, node.Options{}))
+	h.running = must(node.Start(h.config, node.Options{LogFileBytes: 2 << 20}))
 	deadline := time.Now().Add(timeout)
 	for tick := time.Tick(10 * time.Millisecond); len(h.running.NotReady()) > 0; <-tick {
 		require(time.Now().Before(deadline), "the node is not ready: %q", h.running.NotReady())
