@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -59,6 +60,8 @@ func Create(dir string, genesisFile []byte, opts Options) error {
 	if err != nil {
 		return err
 	}
+	// Pebble reserves a log file of the size of a table in memory, and only the genesis is written here.
+	opts.MemTableBytes = cmp.Or(opts.MemTableBytes, 1<<20)
 	opts = opts.withDefaults()
 	opts.ReadOnly = false
 	names, err := list(opts.FS, dir)
