@@ -18,8 +18,9 @@ TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 # The packages that mostly wait start first, so that others can use the processor meanwhile.
 TEST_FIRST ?= ./node/nodetest/localnet ./node
 # The packages whose tests are concurrent. What they call is checked with them.
-RACE_PACKAGES ?= ./node ./consensus/... ./node/replica/... ./node/cosign ./node/client ./ledger/audit ./ledger/sign \
-	./cmd/custody/internal/shoptest/concurrent
+RACE_PACKAGES ?= ./node ./consensus/... ./node/replica/... ./node/cosign ./node/client ./node/contract/... ./node/office/... \
+	./ledger/audit ./ledger/sign \
+	$(addprefix ./cmd/custody/internal/,shoptest/concurrent cli/trade core local/account local/book shop/feed shop/stockimport value/meter)
 # CI tests these packages without the race detector.
 OTHER_PACKAGES = $(filter-out $(shell $(GO) list $(RACE_PACKAGES)),$(shell $(GO) list ./...))
 # How long each fuzz test runs.
