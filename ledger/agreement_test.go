@@ -9,8 +9,9 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // TestTableAgreesWithProto holds the table of the newest rules version against the
@@ -196,6 +197,7 @@ func twinValue(f *field, v protoreflect.Value) bool {
 // TestTwin compares the walker with its twin on everything that the tests of
 // single changes build, and on every single bit of every event type.
 func TestTwin(t *testing.T) {
+	suitetest.NeedLong(t)
 	compare := func(event []byte) {
 		t.Helper()
 		rejection := eventV1.check(event)
@@ -213,7 +215,7 @@ func TestTwin(t *testing.T) {
 			})
 		}
 		event := encodeAll(full(body))
-		for bit := 0; bit < 8*len(event); bit += suitetest.Size(11, 1) {
+		for bit := range 8 * len(event) {
 			event[bit/8] ^= 1 << (bit % 8)
 			compare(event)
 			event[bit/8] ^= 1 << (bit % 8)

@@ -198,10 +198,11 @@ func TestSourcesOfManyLengths(t *testing.T) {
 // TestAnyRuns: however a ledger is cut into runs, the blocks and the finding
 // are the same.
 func TestAnyRuns(t *testing.T) {
-	sequential(t)
+	suitetest.NeedLong(t)
+	suitetest.SkipUnderRace(t)
 	w := story(t)
 	ledgers := [][][]byte{w.entries[1:]}
-	for i := 1; i < len(w.entries); i += suitetest.Size(7, 1) {
+	for i := 1; i < len(w.entries); i++ {
 		changed := slices.Clone(w.entries[1:])
 		changed[i-1] = flip(changed[i-1], 17*8+1+i*37%1200)
 		ledgers = append(ledgers, changed, slices.Delete(slices.Clone(w.entries[1:]), i-1, i))

@@ -493,7 +493,7 @@ func TestRepeatedRunsFindAFork(t *testing.T) {
 // TestDamagedMemory flips every byte of a state file that remembers signed heads.
 func TestDamagedMemory(t *testing.T) {
 	suitetest.NeedLong(t)
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	w := small(t)
 	state, err := Start(w.file)
 	if err != nil {

@@ -81,7 +81,7 @@ func TestStateRefusesOtherLedgers(t *testing.T) {
 // TestDamagedStateFile flips every byte and cuts at every length.
 func TestDamagedStateFile(t *testing.T) {
 	suitetest.NeedLong(t)
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	w := newWorld(t)
 	w.admit("north", "asha")
 	w.register("asha", 1)

@@ -60,7 +60,7 @@ func raws(entries [][]byte) []Raw {
 // was changed.
 func TestEveryBit(t *testing.T) {
 	suitetest.NeedLong(t)
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	w := story(t)
 	states, of := prefixes(w)
 	kinds := map[Kind]int{}
@@ -71,9 +71,6 @@ func TestEveryBit(t *testing.T) {
 		verified := shared.Verify(raws(w.entries[from:]))
 		last := i == len(w.entries)-1 // nothing chains to it: only the root tells
 		for bit := range 8 * len(w.entries[i]) {
-			if bit%13 != 0 && !last && !suitetest.Wide() {
-				continue
-			}
 			if w.goodsFrom > 0 && i >= w.goodsFrom && bit%7 != 0 && !last { // larger events, and replays of all that goes before
 				continue
 			}
@@ -153,6 +150,7 @@ func (w *world) wants(t *testing.T, what string, report *Report, index uint64, k
 
 func TestDroppedSwappedAndRepeated(t *testing.T) {
 	suitetest.NeedLong(t)
+	suitetest.SkipUnderRace(t)
 	w := story(t)
 	n := len(w.entries)
 	for i := 0; i < n; i++ {
@@ -169,7 +167,7 @@ func TestDroppedSwappedAndRepeated(t *testing.T) {
 		if i < n-1 {
 			w.wants(t, fmt.Sprintf("entry %d twice", i), w.audit(twice), uint64(i+1), OutOfPlace)
 		}
-		for k := i + 1; k < n; k += stride() {
+		for k := i + 1; k < n; k++ {
 			swapped := w.source("copy")
 			swapped.entries[i], swapped.entries[k] = swapped.entries[k], swapped.entries[i]
 			w.wants(t, fmt.Sprintf("entries %d and %d swapped", i, k), w.audit(swapped), uint64(i), OutOfPlace)
@@ -178,9 +176,10 @@ func TestDroppedSwappedAndRepeated(t *testing.T) {
 }
 
 func TestForgedHeads(t *testing.T) {
+	suitetest.NeedLong(t)
 	w := story(t)
 	n := uint64(len(w.entries))
-	for bit := 0; bit < 256; bit += stride() {
+	for bit := range 256 {
 		forged := w.source("copy")
 		forged.head.Root[bit/8] ^= 1 << (bit % 8)
 		w.wants(t, "root", w.audit(forged), n-1, RootDiffers)
@@ -207,8 +206,9 @@ func TestForgedHeads(t *testing.T) {
 }
 
 func TestAnotherGenesis(t *testing.T) {
+	suitetest.NeedLong(t)
 	w := story(t)
-	for bit := 0; bit < 8*len(w.entries[0]); bit += stride() {
+	for bit := range 8 * len(w.entries[0]) {
 		if bit%7 != 0 && bit > 800 {
 			continue
 		}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -80,6 +81,8 @@ func (w *world) folder(folder string) *TilesFolder {
 // partial tiles of earlier final sizes and the genesis file among them. The note has the quorum and no
 // line more.
 func TestEveryByteOfAFolder(t *testing.T) {
+	suitetest.NeedLong(t)
+	suitetest.SkipUnderRace(t)
 	w := newWorld(t)
 	w.admit("north", "asha")
 	w.register("asha", 1)
@@ -107,7 +110,7 @@ func TestEveryByteOfAFolder(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		for at := 0; at < len(whole); at += stride() {
+		for at := range whole {
 			if err := os.WriteFile(path, flip(whole, 8*at+at%8), 0o600); err != nil {
 				return err
 			}

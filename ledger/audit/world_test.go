@@ -8,8 +8,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -345,20 +343,4 @@ func flip(b []byte, bit int) []byte {
 	flipped := append([]byte(nil), b...)
 	flipped[bit/8] ^= 1 << (bit % 8)
 	return flipped
-}
-
-// sequential marks a long test in which the race detector has nothing to watch that
-// other tests do not show it.
-func sequential(t *testing.T) {
-	if racetest.Enabled {
-		t.Skip("runs without the race detector")
-	}
-}
-
-// stride is how far a test steps through its cases: a sample is enough for the quick tests and the race detector.
-func stride() int {
-	if !suitetest.Wide() || racetest.Enabled {
-		return 17
-	}
-	return 1
 }

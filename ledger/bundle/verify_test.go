@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -162,6 +161,8 @@ func handedOver(t testing.TB) (*world, ledger.ItemID, []ledger.Policy) {
 
 // TestEveryBitCounts flips every bit of two small bundles.
 func TestEveryBitCounts(t *testing.T) {
+	suitetest.NeedLong(t)
+	suitetest.SkipUnderRace(t)
 	w := newWorld(t)
 	w.admit("north.example.org", "asha")
 	item := w.register("asha")
@@ -176,17 +177,13 @@ func everyBit(t *testing.T, w *world, file []byte) {
 	if _, err := bundle.Verify(file, trust); err != nil {
 		t.Fatal(err)
 	}
-	step := 1
-	if !suitetest.Wide() || racetest.Enabled {
-		step = 61
-	}
 	var next atomic.Int64
 	var group sync.WaitGroup
 	for range 2 {
 		group.Go(func() {
 			changed := bytes.Clone(file)
 			for {
-				bit := int(next.Add(int64(step))) - step
+				bit := int(next.Add(1)) - 1
 				if bit >= 8*len(file) {
 					return
 				}

@@ -83,6 +83,7 @@ func TestEveryKindIsTested(t *testing.T) {
 // TestBits flips two bits of every byte of a file of every kind, one at a time, and
 // cuts it everywhere. What still verifies convicts nobody but the one who is guilty.
 func TestBits(t *testing.T) {
+	suitetest.NeedLong(t)
 	w := newWorld(t, "ledger.example.org/trade")
 	for _, e := range w.oneOfEach() {
 		b, err := e.Encode()
@@ -94,7 +95,7 @@ func TestBits(t *testing.T) {
 			t.Fatal(err)
 		}
 		survived := 0
-		for i := 0; i < len(b); i += suitetest.Size(5, 1) {
+		for i := range b {
 			if _, err := Parse(b[:i]); err == nil {
 				t.Fatalf("%s: the first %d of %d bytes are a file", e.Kind(), i, len(b))
 			}

@@ -51,11 +51,12 @@ func fromTlog(hashes []tlog.Hash) []Hash {
 }
 
 func TestAgainstTlogAndTransparencyDev(t *testing.T) {
+	suitetest.NeedLong(t)
 	sizes := []uint64{}
 	for size := uint64(1); size <= 66; size++ {
 		sizes = append(sizes, size)
 	}
-	sizes = append(sizes, suitetest.Size([]uint64{257}, []uint64{255, 256, 257, 300, 511, 512, 513, 700})...)
+	sizes = append(sizes, 255, 256, 257, 300, 511, 512, 513, 700)
 	m, _, leaves := grow(t, 700)
 	theirs := tlogTree(t, leaves)
 	for _, size := range sizes {

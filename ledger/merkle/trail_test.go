@@ -11,7 +11,8 @@ import (
 // TestTrail: from every start, for every leaf, at every size, the proof is the
 // one that is made from a stored tree.
 func TestTrail(t *testing.T) {
-	sizes := suitetest.Size[uint64](34, 70)
+	suitetest.NeedLong(t)
+	const sizes uint64 = 70
 	var leaves []Hash
 	stored := map[[2]uint64]Hash{}
 	var frontiers []Frontier
@@ -22,7 +23,7 @@ func TestTrail(t *testing.T) {
 		tree.Append(leaves[i], func(level uint8, index uint64, h Hash) { stored[[2]uint64{uint64(level), index}] = h })
 	}
 	reader := trailReader(stored)
-	for start := range uint64(sizes) {
+	for start := range sizes {
 		for index := start; index < sizes; index++ {
 			trail, err := NewTrail(&frontiers[start], index)
 			if err != nil {

@@ -96,7 +96,7 @@ func TestPuttingRightLaundersNothing(t *testing.T) {
 			}
 		}
 	}
-	if len(seen) != 4 && suitetest.Wide() {
+	if len(seen) != 4 {
 		t.Errorf("the histories have only %v", seen)
 	}
 }

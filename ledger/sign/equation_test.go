@@ -61,7 +61,8 @@ func TestCoefficients(t *testing.T) {
 
 // TestOneEquationForManyKeys fills an equation with every mix of few and many keys.
 func TestOneEquationForManyKeys(t *testing.T) {
-	for _, keys := range suitetest.Size([]int{1, 190}, []int{1, 2, 61, 62, 63, 189, 190, 191, equationMax - 1, equationMax}) {
+	suitetest.NeedLong(t)
+	for _, keys := range []int{1, 2, 61, 62, 63, 189, 190, 191, equationMax - 1, equationMax} {
 		batch := NewVerifier(4).NewBatch()
 		items := signedBy(keys, equationMax)
 		for round := range 2 {

@@ -2,7 +2,6 @@ package sign
 
 import (
 	"bytes"
-	"slices"
 	"sync"
 	"testing"
 
@@ -124,14 +123,15 @@ func TestEachDamageHasItsReason(t *testing.T) {
 
 // TestBatchSizes goes over the boundary of one equation, with and without one that fails at each end of it.
 func TestBatchSizes(t *testing.T) {
+	suitetest.NeedLong(t)
 	items := signedBy(7, 2*equationMax+1)
 	v := NewVerifier(PreparedKeysDefault)
 	batch := v.NewBatch()
 	if ok, out := batch.Verify(); !ok || out != nil {
 		t.Errorf("the empty batch: %v, %v", ok, out)
 	}
-	larger := []int{189, 190, equationMax - 1, equationMax, 2 * equationMax, 2*equationMax + 1}
-	for _, size := range slices.Concat([]int{1, 2, retryMin, retryMin + 1, equationMax + 1}, suitetest.Size(nil, larger)) {
+	sizes := []int{1, 2, retryMin, retryMin + 1, 189, 190, equationMax - 1, equationMax, equationMax + 1, 2 * equationMax, 2*equationMax + 1}
+	for _, size := range sizes {
 		for _, bad := range []int{-1, 0, size / 2, equationMax - 1, equationMax, size - 1} {
 			if bad >= size {
 				continue

@@ -39,11 +39,8 @@ var crossingOutcomes = map[string]string{
 // The rules and the naive model agree on histories that begin under version 1, and trade on under
 // versions 2, 3 and 4. Events of all versions are tried from the start.
 func TestCrossingHistories(t *testing.T) {
-	count := *crossingHistories
-	if !suitetest.Wide() {
-		count = min(count, 100)
-	}
-	search(t, count, play.Version4, (*mixed).cross, crossingOutcomes)
+	suitetest.NeedLong(t)
+	search(t, suitetest.Size(400, *crossingHistories), play.Version4, (*mixed).cross, crossingOutcomes)
 }
 
 var revisionOutcomes = map[string]string{

@@ -47,12 +47,13 @@ var outcomes = map[string]string{
 // The rules and the naive model agree on histories that begin under version 1 and go on
 // under version 2, with trade between changes of members, nodes and keys.
 func TestMixedHistories(t *testing.T) {
-	suitetest.NeedLong(t) // a short search does not reach every outcome
+	suitetest.NeedLong(t)
 	mix := play.Mix{Register: 4, Sales: 12, Lending: 12, Outside: 4, Papers: 3, Incidents: 6}
-	search(t, suitetest.Size(250, *mixedHistories), mix, (*mixed).play, outcomes)
+	// The rarest outcomes take more than 2,000 histories.
+	search(t, suitetest.Size(2500, *mixedHistories), mix, (*mixed).play, outcomes)
 }
 
-// search plays so many histories. From 2,500 on, it demands that all outcomes occur.
+// search plays so many histories, and demands that all outcomes occur.
 func search(t *testing.T, count int, mix play.Mix, history func(*mixed), outcomes map[string]string) {
 	foundings := []*founding{newFounding(t, 2), newFounding(t, 3), newFounding(t, 4)}
 	seen, failed := map[string]int{}, 0
@@ -69,9 +70,12 @@ func search(t *testing.T, count int, mix play.Mix, history func(*mixed), outcome
 	}
 	slices.Sort(lengths)
 	t.Logf("%d histories of %d to %d steps, median %d: %v", len(lengths), lengths[0], lengths[len(lengths)-1], lengths[len(lengths)/2], seen)
+	if isReplay := *firstSeed != 0 && count < 2500; isReplay || t.Failed() {
+		return // the quick sizes are known to be enough only for the default seeds
+	}
 	for action, list := range outcomes {
 		for _, outcome := range strings.Fields(list) {
-			if len(lengths) >= 2500 && seen[action+" "+outcome] == 0 {
+			if seen[action+" "+outcome] == 0 {
 				t.Errorf("no history has %s %s", action, outcome)
 			}
 		}
