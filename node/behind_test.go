@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/consensus"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/host/identity"
 )
@@ -16,9 +15,7 @@ import (
 func TestNodeLeftBehindTheRaftLogCatchesUp(t *testing.T) {
 	t.Parallel()
 	suitetest.NeedLong(t)
-	if racetest.Enabled {
-		t.Skip("too long for the race detector")
-	}
+	suitetest.SkipUnderRace(t)
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
 	leader, others := c.leader()

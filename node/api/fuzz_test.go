@@ -105,11 +105,12 @@ func FuzzCalls(f *testing.F) {
 // TestEveryCallWithDamagedBytes is FuzzCalls on every flip and cut of its seeds, and on
 // random bytes.
 func TestEveryCallWithDamagedBytes(t *testing.T) {
+	suitetest.NeedLong(t)
 	seeds := map[uint8][][]byte{}
 	check := callChecker(t, func(which uint8, request []byte) { seeds[which] = append(seeds[which], request) })
 	for which, requests := range seeds {
 		for _, request := range requests {
-			for bit := 0; bit < 8*len(request); bit += suitetest.Size(11, 1) {
+			for bit := range 8 * len(request) {
 				flipped := bytes.Clone(request)
 				flipped[bit/8] ^= 1 << (bit % 8)
 				check(t, which, flipped)

@@ -35,6 +35,7 @@ const (
 	// Within quickSteps of confidentialSeed, a stone is set in a piece that another business has had.
 	confidentialSeed = 4
 	openSeed         = 3
+	repairSeed       = 8 // it adds the kinds of steps that the other two seeds lack
 )
 
 // TestNobodySeesMore plays random trade with memos, setting, repairs and returns. After each step, every business tries
@@ -57,15 +58,15 @@ func TestNobodySeesMore(t *testing.T) {
 			run(1+rand.Uint64N(1e9), storySteps)
 		}
 	default:
+		suitetest.NeedLong(t)
 		run(confidentialSeed, suitetest.Size(quickSteps, storySteps/2))
-		if suitetest.Long() {
-			run(openSeed, quickSteps)
-		}
+		run(openSeed, quickSteps)
+		run(repairSeed, quickSteps)
 	}
 	t.Logf("%d seeds, %d steps, %d calls: %v", total.seeds, total.steps, total.calls, total.kinds)
 
 	// Refused steps are skipped, so a change of the rules could blind the search.
-	if total.seeds < 20 {
+	if isShortSearch := *searchFor > 0 && total.seeds < 20; isShortSearch || *oneSeed != 0 {
 		return
 	}
 	for _, kind := range []string{"Offer memo", "Offer return", "Transform assemble", "Transform rework", "Repair", "Reenter", "Attest", "Amend undo"} {

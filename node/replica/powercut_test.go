@@ -9,7 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
@@ -21,6 +20,9 @@ const (
 
 	cutsOfSeed    = 4 // cuts of one ledger, one after the other
 	workersOfSeed = 6
+
+	quickSeeds = 3 // the later seeds are long tests
+	raceSeeds  = 8 // the later seeds run only without the race detector
 )
 
 // whom says who loses power, as seen from the node that reaches the moment.
@@ -72,13 +74,17 @@ func scenarios() []scenario {
 // log. Afterwards nothing that was acknowledged is missing, nothing stands
 // twice, and all nodes are equal and hold in an audit.
 func TestPowerCut(t *testing.T) {
-	seedsDefault := suitetest.Size(4, 30) // 30 have every scenario
-	if racetest.Enabled {
-		seedsDefault = suitetest.Size(3, 8)
-	}
+	seedsForAllScenarios := (len(scenarios()) + cutsOfSeed - 1) / cutsOfSeed
+	seedsDefault := seedsForAllScenarios + suitetest.Size(0, 7)
 	seeds, first := number(t, powerCutSeeds, seedsDefault), number(t, powerCutFirst, 0)
 	for seed := first; seed < first+seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			if seed >= first+quickSeeds {
+				suitetest.NeedLong(t)
+			}
+			if seed >= first+raceSeeds {
+				suitetest.SkipUnderRace(t)
+			}
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) { powerCuts(t, uint64(seed)) })
 		})

@@ -40,7 +40,7 @@ func onDisk(t *testing.T, trade *storetest.Trade, steps []step) string {
 // entries before it are right.
 func TestFlippedByte(t *testing.T) {
 	suitetest.NeedLong(t)
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	trade := storetest.NewTrade(picks(6))
 	steps := script(trade, 12, 12)
 	dir := onDisk(t, trade, steps)

@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
 )
@@ -181,7 +182,7 @@ func TestFailedStore(t *testing.T) {
 // TestReadFailures breaks reading in the middle. Apply must fail and write
 // nothing, views must say that they cannot be relied on, entries must be named.
 func TestReadFailures(t *testing.T) {
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	trade := storetest.NewTrade(picks(5))
 	steps := script(trade, 20, 10)
 	disk := storetest.NewCrashable()

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
 )
@@ -34,7 +35,7 @@ func traded(t *testing.T) (trade *storetest.Trade, disk *storetest.Crashable, s 
 // TestLongHistory: an item of hundreds of entries is read in pages of any size from
 // anywhere, and a page costs what is near it: damage far behind it is not met.
 func TestLongHistory(t *testing.T) {
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	const entries = 300
 	trade, disk, s, apply := traded(t)
 	registered := trade.Register(trade.Dealers[0])

@@ -15,7 +15,7 @@ import (
 // judge events otherwise than the others. Keys are written before, while and after it learns.
 func TestNoKeyOfAnItemIsMissed(t *testing.T) {
 	suitetest.NeedLong(t)
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	trade := storetest.NewTrade(picks(5))
 	opts := storetest.NewCrashable().Options()
 	s := found(t, trade, opts)

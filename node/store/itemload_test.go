@@ -1,11 +1,11 @@
 package store_test
 
 import (
+	"fmt"
 	"sync"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
@@ -32,7 +32,7 @@ func TestItemsAreLoadedAfterAStartWhileTradeGoesOn(t *testing.T) {
 			t.Fatalf("item %s was not loaded", id)
 		}
 	}
-	for range 5 {
+	for round := range 5 {
 		closeStore(t, s)
 		s = open(t, opts)
 		var loading sync.WaitGroup
@@ -41,9 +41,10 @@ func TestItemsAreLoadedAfterAStartWhileTradeGoesOn(t *testing.T) {
 			record(trade.Next())
 		}
 		loading.Wait()
-		if !racetest.Enabled { // it has one goroutine, and would take a minute
+		t.Run(fmt.Sprint("comparison ", round), func(t *testing.T) {
+			suitetest.SkipUnderRace(t) // the comparison has one goroutine, and would take a minute
 			compare(t, s, trade.Twin)
-		}
+		})
 	}
 	closeStore(t, s)
 	s.LoadItems() // of a closed store: nothing happens

@@ -78,7 +78,7 @@ func storeHas(t *testing.T, s *store.Store, items map[ledger.ItemID]rules.Item) 
 
 func TestOlderStateGoesToVersion4(t *testing.T) {
 	suitetest.NeedLong(t)
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	for seed := range uint64(3) {
 		l := ledgertest.New(t, 2)
 		cast, _ := l.Cast(seed)
@@ -153,7 +153,7 @@ func refusesToGuessLeeways(t *testing.T, state *auditor.State, log [][]byte) {
 }
 
 func TestReleasedStoresGetTheirLeeways(t *testing.T) {
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	for _, commit := range releasedtest.Versions(t) {
 		dir := t.TempDir()
 		releasedtest.Unpack(t, commit, releasedtest.Ledger, dir)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/store"
@@ -15,7 +16,7 @@ import (
 // TestTradeCovers: the made-up trade records every kind of event of rules
 // version 1, is refused for many reasons, sends events twice and in groups.
 func TestTradeCovers(t *testing.T) {
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	trade := storetest.NewTrade(picks(1))
 	reasons, duplicates, groups := map[ledger.Reason]int{}, 0, 0
 	for range 3000 {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/store"
@@ -58,7 +57,7 @@ func applyAll(t tb, s *store.Store, applies [][]store.Batch) {
 // TestRights: what is offered to whom and who had what until when, however many times an
 // item changes hands in one apply.
 func TestRights(t *testing.T) {
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	rapid.Check(t, func(t *rapid.T) {
 		trade := storetest.NewTrade(picks(rapid.Uint64().Draw(t, "seed")))
 		s := found(t, trade, storetest.NewCrashable().Options())
@@ -108,7 +107,7 @@ func (c complaints) Handle(_ context.Context, r slog.Record) error {
 // with this one, which is stopped again and again while it fills in what is missing.
 func TestFillRights(t *testing.T) {
 	suitetest.NeedLong(t)
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	rapid.Check(t, func(t *rapid.T) {
 		trade := storetest.NewTrade(picks(rapid.Uint64().Draw(t, "seed")))
 		opts := strict(t, storetest.NewCrashable())
@@ -149,10 +148,7 @@ func TestFillRightsBeside(t *testing.T) {
 	defer closeStore(t, s)
 	store.BeOlder(s)
 	store.FillBy(s, 3)
-	size := suitetest.Size(5, 20)
-	if racetest.Enabled {
-		size = 3
-	}
+	size := suitetest.Size(3, 20)
 	before, beside := hands(trade, size, 30), hands(trade, 20*size, 2)
 	applyAll(t, s, before)
 	old := s.Snapshot()
@@ -183,7 +179,7 @@ func second[V any](_ V, err error) error { return err }
 // beside. What is left must lead to the same rights.
 func TestCrashDuringFill(t *testing.T) {
 	suitetest.NeedLong(t)
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	trade := storetest.NewTrade(picks(22))
 	steps := scriptOf(trade, 14, 25, func() ledger.Submission { return hand(trade) })
 	disk := storetest.NewCrashable()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/node/store"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -14,7 +15,7 @@ import (
 
 // Allocations stand for work: every entry that is read takes some.
 func TestManyReportsDoNotSlowTheftLookups(t *testing.T) {
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	trade, _, s, apply := traded(t)
 	defer closeStore(t, s)
 	apply(trade.Admit())

@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	auditor "github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -33,14 +32,6 @@ type tb interface {
 	Helper()
 	Fatal(...any)
 	Fatalf(string, ...any)
-}
-
-// sequential marks a long test in which the race detector has nothing to watch that
-// other tests do not show it.
-func sequential(t *testing.T) {
-	if racetest.Enabled {
-		t.Skip("runs without the race detector")
-	}
 }
 
 // found creates and opens a ledger.
@@ -143,7 +134,7 @@ func TestTwin(t *testing.T) {
 // destroy pieces; then the store, its twin and an audit have the same state.
 func TestLongTwin(t *testing.T) {
 	suitetest.NeedLong(t)
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	trade := storetest.NewTrade(picks(5))
 	s := found(t, trade, storetest.NewCrashable().Options())
 	defer closeStore(t, s)
@@ -528,9 +519,6 @@ func compareItemEntries(t tb, snapshot *store.Snapshot, item ledger.ItemID, want
 	}
 	if got := from(0, len(want)+1); !slices.Equal(got, want) {
 		t.Fatalf("entries of item %s: %v, want %v", item, got, want)
-	}
-	if racetest.Enabled { // Pebble then takes a stack trace at every read of a table
-		return
 	}
 	for i, index := range want {
 		if got := from(index, 1); !slices.Equal(got, want[i:i+1]) {

@@ -36,7 +36,7 @@ func TestReadersAgreeOnVersion5(t *testing.T) {
 }
 
 func readersAgree(t *testing.T, trade *storetest.Trade, mix play.Mix, bodies ...string) {
-	sequential(t)
+	suitetest.SkipUnderRace(t)
 	opts := storetest.NewCrashable().Options()
 	s := found(t, trade, opts)
 	for index := range uint64(40) {

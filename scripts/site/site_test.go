@@ -111,9 +111,6 @@ func TestSite(t *testing.T) {
 		}
 	}
 	slices.Sort(pages)
-	if !suitetest.Wide() {
-		pages = []string{"index.html", "quickstart.html", "dealer/trade.html", "reference/performance.html"}
-	}
 	for _, page := range pages {
 		browser.Open(top + page)
 		checkAccessibility(t, browser, page)

@@ -41,8 +41,9 @@ func (l countingLog) Entries(from, to uint64, use func(uint64, []byte) error) er
 func TestRebuiltIndexHasTheSameBytes(t *testing.T) {
 	suitetest.NeedLong(t)
 	trades := []func(func(int) int) *storetest.Trade{storetest.NewTrade, storetest.NewTradeOnVersion3, storetest.NewTradeOnVersion4}
-	for _, seed := range suitetest.Size([]uint64{0, 2, 6}, []uint64{0, 1, 2, 3, 4, 5, 6, 7}) {
-		follows := seed >= 6 // the store is a read-only follower's
+	// The first four seeds have each kind of trade, and each kind of store.
+	for seed := range suitetest.Size[uint64](4, 8) {
+		follows := seed%4 == 3 // the store is a read-only follower's
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			pick := storetest.Pseudorandom(seed)

@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -90,15 +89,13 @@ func histories(t *testing.T, use func(*testing.T, history)) {
 	eventful := play.Mix{
 		Register: 6, Sales: 8, Lending: 2, Parts: 8, Outside: 1, Splits: 6, Merges: 4, Cuts: 4, Melts: 6, Pieces: 10, Scales: 2, Papers: 24, Incidents: 3,
 	}
-	for seed := range uint64(16) {
-		if (racetest.Enabled || !suitetest.Wide()) && seed%12 > 1 { // a history has one goroutine
-			continue
-		}
+	for n := range suitetest.Size[uint64](2, 4) {
+		seed := 12 + n
+		t.Run(fmt.Sprint("disputed reports ", seed), func(t *testing.T) { use(t, disputedReports(t, seed)) })
+	}
+	// The seeds take turns among three kinds of history.
+	for seed := range suitetest.Size[uint64](3, 12) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			if seed >= 12 {
-				use(t, disputedReports(t, seed))
-				return
-			}
 			if seed%3 == 0 {
 				h := provenancetest.NewHistory(t, seed)
 				h.Steps(100)
@@ -377,7 +374,7 @@ func TestTheIndexEqualsAWalkOfTheLog(t *testing.T) {
 		{kind: advisory.IssuerRevoked, scope: advisory.Own}, {kind: advisory.Recalled, scope: advisory.Own},
 		{kind: advisory.Contrary, scope: advisory.Related}, {kind: advisory.Withdrawn, scope: advisory.BehindMelt},
 	} {
-		if !met[l] && suitetest.Wide() {
+		if !met[l] {
 			t.Errorf("no history has %s with scope %s", l.kind, l.scope)
 		}
 	}

@@ -41,12 +41,14 @@ func (w *world) replayed(subject signed.Subject) (body *signed.Summary, events i
 }
 
 func TestAFloodOnAParentLotChangesNoSummary(t *testing.T) {
+	suitetest.NeedLong(t)
+	suitetest.SkipUnderRace(t)
 	w := newWorld(t)
 	lot := w.Make(w.seller, pt.Rough(pt.Unknown(50*pt.Carat)))[0]
 	_, bought := w.sellPart(lot, w.buyer, 10*pt.Carat)
 	before, replayedBefore := w.replayed(w.now(bought))
 
-	w.flood(lot, suitetest.Size(700, 70_000))
+	w.flood(lot, 70_000)
 	after, replayedAfter := w.replayed(w.now(bought))
 	if text(after.Body) != text(before.Body) || replayedAfter > replayedBefore {
 		t.Errorf("%d events give %s\nbefore the flood, %d gave %s", replayedAfter, text(after.Body), replayedBefore, text(before.Body))

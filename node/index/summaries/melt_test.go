@@ -8,7 +8,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/screen"
@@ -28,9 +27,7 @@ func (w *world) meltedRings(lots, rings, atATime int) (subjects []signed.Subject
 
 func TestRingFromAThousandLots(t *testing.T) {
 	suitetest.NeedLong(t)
-	if racetest.Enabled {
-		t.Skip("it has one goroutine")
-	}
+	suitetest.SkipUnderRace(t)
 	t.Parallel()
 	w := newWorld(t)
 	ring := w.summarize(w.meltedRings(1000, 1, 1)[0])

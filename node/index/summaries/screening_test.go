@@ -7,7 +7,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -81,7 +80,7 @@ func TestScreeningASummaryGivesTheVerdictOfTheEntries(t *testing.T) {
 			}
 		}
 	})
-	if len(outcomes) != 5 && suitetest.Wide() && !racetest.Enabled {
+	if len(outcomes) != 5 {
 		t.Errorf("the histories have only the verdicts %v", outcomes)
 	}
 }

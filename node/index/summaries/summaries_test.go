@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -74,9 +73,6 @@ func wholeGraph(s Source) *provenance.Graph {
 // histories calls use with random ledgers, each a little before its end.
 func histories(t *testing.T, use func(*testing.T, Source, *provenance.Graph)) {
 	for seed := range suitetest.Size[uint64](2, 6) {
-		if racetest.Enabled && seed > 0 { // a history has one goroutine
-			break
-		}
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			run := func(genesis *ledger.Genesis, id ledger.LedgerID, entries [][]byte) {
 				withSource(t, genesis, id, entries, len(entries)-10, func(s Source, g *provenance.Graph) { use(t, s, g) })
@@ -197,7 +193,7 @@ func TestAnOfferedPartIsWhatItsBuyerGets(t *testing.T) {
 			}
 		}
 	})
-	if checked == 0 && !racetest.Enabled {
+	if checked == 0 {
 		t.Error("no part was sold")
 	}
 }

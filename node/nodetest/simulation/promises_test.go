@@ -12,19 +12,12 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus/consensustest"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // scenario runs a script on three nodes under load. All checks of the search apply too.
 func scenario(t *testing.T, script func(*cluster)) {
 	simulate(t, 1, 3, func(c *cluster) { c.underLoad(c.random("load"), time.Second, func() { script(c) }) })
-}
-
-func skipUnderRace(t *testing.T) {
-	if racetest.Enabled {
-		t.Skip("too long for the race detector, which sees the same code in TestSearch")
-	}
 }
 
 func (c *cluster) atMost(what string, took, bound time.Duration) {
@@ -52,7 +45,7 @@ func (c *cluster) term() (highest uint64) {
 
 func TestWritesResumeAfterLeaderKills(t *testing.T) {
 	suitetest.NeedLong(t)
-	skipUnderRace(t)
+	suitetest.SkipUnderRace(t)
 	const kills = 200
 	simulate(t, 1, 3, func(c *cluster) {
 		r := c.random("kills")
@@ -80,9 +73,10 @@ func TestWritesResumeAfterLeaderKills(t *testing.T) {
 
 // The count covers the files of raft and of the ledger, while running and while starting.
 func TestCrashAtTheNthWrite(t *testing.T) {
-	skipUnderRace(t)
+	suitetest.NeedLong(t)
+	suitetest.SkipUnderRace(t)
 	simulate(t, 1, 3, func(c *cluster) {
-		for n := range suitetest.Size[int64](40, 200) {
+		for n := range int64(200) {
 			m := c.members[n/10%3]
 			m.writesLeft.Store(n + 1)
 			c.until("crash", func() bool {
@@ -182,7 +176,7 @@ func TestLostJournalFileNeedsANewServerID(t *testing.T) {
 
 func TestLastingFaults(t *testing.T) {
 	suitetest.NeedLong(t)
-	skipUnderRace(t)
+	suitetest.SkipUnderRace(t)
 	const slowSync = 100 * time.Millisecond
 	type nodes = []*member // the leader first
 	for name, fault := range map[string]struct {
@@ -232,7 +226,7 @@ func TestRing(t *testing.T) {
 // A leader whose links flap for ten minutes loses its office once and disturbs nobody again.
 func TestFlappingLink(t *testing.T) {
 	suitetest.NeedLong(t)
-	skipUnderRace(t)
+	suitetest.SkipUnderRace(t)
 	simulate(t, 1, 3, func(c *cluster) {
 		r, flapping, terms := c.random("flaps"), c.leader(), uint64(0)
 		c.underLoad(r, 20*time.Second, func() {

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
@@ -35,7 +34,7 @@ const (
 	totalsFormat    = "totals: %d lives, %d operations, %d faults\n"
 )
 
-// TestSearch runs a few fixed seeds, or what -seed and -search ask for.
+// TestSearch runs one fixed seed, or what -seed and -search ask for.
 func TestSearch(t *testing.T) {
 	switch {
 	case *search > 0:
@@ -46,12 +45,17 @@ func TestSearch(t *testing.T) {
 		}
 	case *seed > 0:
 		runSeed(t, *seed)
-	case racetest.Enabled:
-		runSeed(t, 1)
 	default:
-		for _, seed := range suitetest.Size([]uint64{1}, []uint64{1, 2, 4, firstChangeSeed, firstRestoreSeed}) {
-			t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { runSeed(t, seed) })
-		}
+		runSeed(t, 1)
+	}
+}
+
+// TestFixedSeeds adds seeds of the kinds that TestSearch does not run by default.
+func TestFixedSeeds(t *testing.T) {
+	suitetest.NeedLong(t)
+	suitetest.SkipUnderRace(t)
+	for _, seed := range []uint64{2, 4, firstChangeSeed, firstRestoreSeed} {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { runSeed(t, seed) })
 	}
 }
 

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -15,7 +16,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/cosign"
@@ -23,7 +24,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/host/datadir"
 )
 
-var twinSeeds = flag.Uint64("twins", 48, "the number of seeds of TestNodeThatRunsTwice; -seed is the first")
+var twinSeeds = flag.Uint64("twins", 0, "the number of seeds of TestNodeThatRunsTwice, instead of the usual one; -seed is the first")
 
 const (
 	// liarID is the node that runs twice, once in each history.
@@ -38,10 +39,7 @@ const (
 // TestNodeThatRunsTwice searches for two final histories. One node runs twice, and each copy gives some of the
 // honest nodes a history of its own. That may succeed only if two honest nodes each failed to reach the other.
 func TestNodeThatRunsTwice(t *testing.T) {
-	count := *twinSeeds
-	if racetest.Enabled {
-		count = 8
-	}
+	count := cmp.Or(*twinSeeds, suitetest.Size[uint64](8, 48))
 	var oneFinal int
 	for n := range count {
 		seed := max(1, *seed) + n
