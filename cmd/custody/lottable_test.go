@@ -85,8 +85,7 @@ var lotRoutes = []struct{ path, body string }{
 func TestWhatAStockNumberMeans(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	names := slices.Sorted(maps.Keys(lotHistories))
-	for _, name := range suitetest.Size([]string{"part-sold", "voided"}, names) {
+	for _, name := range slices.Sorted(maps.Keys(lotHistories)) {
 		t.Run(name, func(t *testing.T) {
 			table := &lotTable{lotShop: newLotShop(t), numbers: map[string]string{}}
 			table.play(append([]string{deliveryOf(12, 1)}, lotHistories[name]...))

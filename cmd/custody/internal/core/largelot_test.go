@@ -16,7 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -24,11 +23,10 @@ import (
 
 func TestLastRingOfALargeLot(t *testing.T) {
 	suitetest.NeedLong(t)
+	suitetest.SkipUnderRace(t) // the detector makes the records of a large lot outlast the client's timeouts
 	t.Parallel()
-	count := suitetest.Size(24, 250)
-	if racetest.Enabled { // the detector makes the records of a large lot outlast the client's timeouts
-		count = 12
-	} else if os.Getenv("CUSTODY_LARGE_STOCK") != "" {
+	count := 250
+	if os.Getenv("CUSTODY_LARGE_STOCK") != "" {
 		count = 1000
 	}
 	m, ctx := NewMarket(t, ledgertest.OnVersion5), t.Context() // only open trade gives a buyer the lot's entries

@@ -126,8 +126,7 @@ func TestNoWordBesideAPreciousMaterialIsSkipped(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
 	all := wordsToTry(t)
-	stride := suitetest.Size(8, 1) // a quick search tries each word in only one of the eight lists
-	for n, c := range []struct{ header, row, kind, material, barredAfter string }{
+	for _, c := range []struct{ header, row, kind, material, barredAfter string }{
 		{"Name,Metal,Stones", `Ring,"%s",None`, "pieces", "18K gold", "not-after-metal"},
 		{"Name,Materials", `Ring,"%s"`, "pieces", "sterling silver", "not-after-metal"},
 		{"Name", `"Ring, %s"`, "pieces", "platinum", "not-after-metal"},
@@ -143,10 +142,7 @@ func TestNoWordBesideAPreciousMaterialIsSkipped(t *testing.T) {
 			isHarmlessAfter := harmlessWords(t, endings, "only-before", c.barredAfter)
 			isHarmlessBefore := harmlessWords(t, append(endings, "ed", "d"))
 			texts := []string{c.material}
-			for i, word := range all {
-				if (i+n)%stride != 0 {
-					continue
-				}
+			for _, word := range all {
 				parts := parse.Words(word) // of a phrase, only one word stands beside the material
 				isNothingNew := func(word string) bool { return saysOnlyTheSame(word, c.row+" "+c.material) }
 				if first, last := parts[0], parts[len(parts)-1]; isNothingNew(word) || isNothingNew(first) || isNothingNew(last) {

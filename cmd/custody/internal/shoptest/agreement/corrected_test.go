@@ -4,8 +4,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // bookCorrection corrects an 8 g ring of 18K gold that was sized down to 7.8 g. The rules allow no amendment by then.
@@ -13,7 +11,6 @@ type bookCorrection struct {
 	name, command string
 	// recorded and right match the old and the new value in every notation, and the weights that follow from them.
 	recorded, right *regexp.Regexp
-	isLong          bool
 }
 
 var bookCorrections = []bookCorrection{
@@ -23,7 +20,7 @@ var bookCorrections = []bookCorrection{
 		right:    regexp.MustCompile(`\b(14K|5850?|4\.563?|4563000)\b`),
 	},
 	{
-		name: "undone sizing", command: "undo --bench % --yes", isLong: true,
+		name: "undone sizing", command: "undo --bench % --yes",
 		recorded: regexp.MustCompile(`\b(7\.80?|7800000|5\.85|5850000)\b`),
 		right:    regexp.MustCompile(`\b([68](\.00)? g|[68]000000)\b`),
 	},
@@ -95,9 +92,6 @@ var correctedOutputs = []struct {
 func correctedGoods(t *testing.T, w *world) {
 	for _, c := range bookCorrections {
 		t.Run(c.name, func(t *testing.T) {
-			if c.isLong {
-				suitetest.NeedLong(t)
-			}
 			p := newPlayer(t, map[string]*company{"owner": w.newShop("Example Bench"), "holder": w.newShop("Example Gallery")})
 			t.Parallel()
 			try(t, "story", func() { c.playStory(p) })

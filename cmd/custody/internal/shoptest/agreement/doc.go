@@ -8,6 +8,8 @@
 // A new concern needs a row in news_test.go, and a new output a line in outputs_test.go, answers_test.go,
 // corrected_test.go and testdata/shop.txt. All goods and businesses are made up.
 //
-// The quick tests play one placement of each row, and outputs for one item at a time see every seventh row.
-// With CUSTODY_LONG_TESTS they see all, except assembly, the check page, and the show command for goods of others.
+// Each row is played in every placement. The slowest outputs see only one placement of each row: summary files, the
+// check page, and the show command for goods of others. Assembly sees that placement and the loose stone.
+//
+// With CUSTODY_QUICK_SEARCHES, TestOutputsAgree and TestEverySlip each play one slice of their cases.
 package agreement

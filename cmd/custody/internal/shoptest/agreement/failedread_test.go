@@ -37,11 +37,6 @@ func TestFailedReadFailsTheOutput(t *testing.T) {
 	p := newPlayer(t, map[string]*company{"owner": w.owner, "holder": w.holder, "prospect": w.prospect})
 	_, story, _ := strings.Cut(read("testdata", "shop.txt"), "\n== story\n")
 	story, _, _ = strings.Cut(story, "\n== ")
-	if !suitetest.Wide() { // play only the paragraphs that the outputs below depend on
-		isNeeded := regexp.MustCompile(`contact add|R-2|D-3|MEMO-0001`)
-		paragraphs := slices.DeleteFunc(strings.Split(story, "\n\n"), func(text string) bool { return !isNeeded.MatchString(text) })
-		story = strings.Join(paragraphs, "\n")
-	}
 	for line := range strings.Lines(story) {
 		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
 			p.play(line)
@@ -129,12 +124,9 @@ func checkFailedReads(t *testing.T, kinds []book.Kind, caller string, output fun
 		}
 	}
 
-	// 2. Make each of those kinds fail in turn. A quick search takes a sample, which differs from output to output.
-	stride := suitetest.Size(5, 1)
-	for i, kind := range needed {
-		if (i+len(t.Name()))%stride == 0 {
-			check(kind)
-		}
+	// 2. Make each of those kinds fail in turn.
+	for _, kind := range needed {
+		check(kind)
 	}
 
 	// 3. One run shows that the output depends on none of the other kinds.

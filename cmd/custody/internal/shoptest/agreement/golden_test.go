@@ -5,9 +5,11 @@ import (
 	"flag"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -23,27 +25,37 @@ var update = flag.Bool("update", false, "rewrite the files in testdata/golden")
 // The files record behavior, right or wrong. After an intended change, run the test with -update and review the diff.
 func TestGoldenOutputs(t *testing.T) {
 	suitetest.NeedLong(t)
+	// Papers word a story of two days differently, so the story is played again if midnight passes.
 	firstDay := time.Now().YearDay()
-	w := newWorldOf(t, true)
-	p := newPlayer(t, map[string]*company{"owner": w.owner, "holder": w.holder, "prospect": w.prospect})
-	for _, section := range strings.Split(read("testdata", "shop.txt"), "\n== ")[1:] {
-		name, script, _ := strings.Cut(section, "\n")
-		got := "# Made-up data, recorded by TestGoldenOutputs.\n"
-		for line := range strings.Lines(script) {
-			if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
-				try(t, line, func() { got += p.play(line) })
-			}
-		}
-		if time.Now().YearDay() != firstDay {
-			t.Skip("midnight has passed, and papers word a story of two days differently")
-		}
-		path := filepath.Join("testdata", "golden", name+".txt")
+	transcripts := playShop(t)
+	if time.Now().YearDay() != firstDay {
+		transcripts = playShop(t)
+	}
+	for _, name := range slices.Sorted(maps.Keys(transcripts)) {
+		path, got := filepath.Join("testdata", "golden", name+".txt"), transcripts[name]
 		if *update {
 			must(0, os.WriteFile(path, []byte(got), 0o644))
 		} else if want := read(path); got != want {
 			t.Errorf("if this change is intended, run with -update:\n%s", diff.Diff(path, []byte(want), "now", []byte(got)))
 		}
 	}
+}
+
+// playShop plays testdata/shop.txt on a new ledger, and returns the transcript of each section by the section's name.
+func playShop(t *testing.T) map[string]string {
+	w := newWorldOf(t, true)
+	p := newPlayer(t, map[string]*company{"owner": w.owner, "holder": w.holder, "prospect": w.prospect})
+	transcripts := map[string]string{}
+	for _, section := range strings.Split(read("testdata", "shop.txt"), "\n== ")[1:] {
+		name, script, _ := strings.Cut(section, "\n")
+		transcripts[name] = "# Made-up data, recorded by TestGoldenOutputs.\n"
+		for line := range strings.Lines(script) {
+			if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
+				try(t, line, func() { transcripts[name] += p.play(line) })
+			}
+		}
+	}
+	return transcripts
 }
 
 // player runs the lines of a script. The head of testdata/shop.txt describes their syntax.

@@ -48,10 +48,9 @@ type goods struct {
 	supplier string
 	buyer    *company // from the maker
 
-	refused bool              // the rules refuse a sale
-	quick   bool              // the quick suite has only this placement of the row
-	sampled bool              // there, outputs for one item at a time see only these rows
-	told    []summary.Concern // by JSON outputs; they give the values for the clauses in texts
+	refused  bool              // the rules refuse a sale
+	featured bool              // the slowest outputs see only this placement of the row
+	told     []summary.Concern // by JSON outputs; they give the values for the clauses in texts
 }
 
 type step func(*goods)

@@ -68,7 +68,6 @@ func lateNews(t *testing.T, b *company, all []*goods) {
 		}
 	}
 	t.Run("late declaration on the check page", func(t *testing.T) {
-		suitetest.NeedLong(t)
 		folder, browser := b.path(""), browsertest.New(t)
 		b.types(withIDs(all, "declare", "--out", folder)...)
 		browser.Open(b.link(all[0]))

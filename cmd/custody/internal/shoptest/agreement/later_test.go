@@ -28,7 +28,7 @@ func TestNewsBeyondTheRecord(t *testing.T) {
 		for _, g := range all {
 			g.world = w
 			g.seller = seller
-			g.quick, g.sampled = true, true
+			g.featured = true
 			g.play(move)
 		}
 		return all

@@ -48,7 +48,7 @@ type row struct {
 	unadvised bool // it is read from a bundle without its advisory file
 
 	boughtBack bool // another member has owned its lot
-	lateNews   bool // even the quick suite gives it to every output, on both kinds of ledger
+	lateNews   bool // the row is played on both kinds of ledger
 }
 
 var (
@@ -183,7 +183,7 @@ func isNote(concern string) bool { return strings.HasPrefix(concern, "note ") }
 // adverse returns the stops and warnings of want.
 func (r *row) adverse() []string { return slices.DeleteFunc(split(r.want), isNote) }
 
-func checkEveryCodeHasARow(t *testing.T) {
+func TestEveryCodeHasARow(t *testing.T) {
 	for _, code := range summary.Codes() {
 		concern := name(summary.Concern{Code: code, Rank: code.Rank()})
 		if !slices.ContainsFunc(rows, func(r *row) bool { return r.flag == concern || slices.Contains(split(r.want), concern) }) {

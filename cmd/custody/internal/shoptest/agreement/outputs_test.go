@@ -32,19 +32,16 @@ import (
 )
 
 func TestOutputsAgree(t *testing.T) {
-	checkEveryCodeHasARow(t)
+	suitetest.NeedLong(t)
+	cases := placedRows(t)
 	for name, confidential := range map[string]bool{"open": false, "confidential": true} {
 		if shoptest.IsConfidential(0) == confidential || shoptest.IsConfidential(1) == confidential {
 			t.Run(name, func(t *testing.T) {
-				if !confidential && shoptest.IsConfidential(0) != shoptest.IsConfidential(1) { // unless -trade asks for it
-					suitetest.NeedLong(t)
-				}
 				t.Parallel()
 				// The table has corrections that only a book keeps. TestEverySlip has the fixes of rules version 5.
-				outputsAgree(t, newWorldOn(t, ledger.RulesVersion4, confidential))
+				outputsAgree(t, newWorldOn(t, ledger.RulesVersion4, confidential), cases)
 			})
 			t.Run("generated "+name, func(t *testing.T) {
-				suitetest.NeedLong(t)
 				t.Parallel()
 				historiesAgree(t, newWorldOf(t, confidential))
 			})
@@ -57,16 +54,16 @@ func hasEntries(g *goods) bool {
 	return !g.ownWord && !(g.confidential && (g.registrant != g.seller || g.boughtBack || g.buyer != nil))
 }
 
-func outputsAgree(t *testing.T, w *world) {
+func outputsAgree(t *testing.T, w *world, cases []placedRow) {
 	stay := func(*goods) {}
-	movable := func(g *goods) bool { return isSampled(g) && !g.away && !g.unadvised }
-	stock := w.playAll(w.owner, func(g *goods) bool { return !g.unadvised }, stay)
+	movable := func(g *goods) bool { return !g.away && !g.unadvised }
+	stock := w.playAll(cases, w.owner, func(g *goods) bool { return !g.unadvised }, stay)
 	w.owner.label(stock)
-	unadvised := w.playAll(w.vendor, func(g *goods) bool { return g.unadvised }, stay)
-	stones := w.playAll(w.vendor, func(g *goods) bool { return movable(g) && (g.quick || g.placement == loose) }, stay)
+	unadvised := w.playAll(cases, w.vendor, func(g *goods) bool { return g.unadvised }, stay)
+	stones := w.playAll(cases, w.vendor, func(g *goods) bool { return movable(g) && (g.featured || g.placement == loose) }, stay)
 	onRecord := func(g *goods) bool { return movable(g) && !g.ownWord }
-	offered := w.playAll(w.vendor, onRecord, func(g *goods) { w.vendor.do(w.offer(g.item, w.prospect, sale)) })
-	lent := w.playAll(w.vendor, onRecord, func(g *goods) { w.vendor.pass(g.item, w.holder, memo) })
+	offered := w.playAll(cases, w.vendor, onRecord, func(g *goods) { w.vendor.do(w.offer(g.item, w.prospect, sale)) })
+	lent := w.playAll(cases, w.vendor, onRecord, func(g *goods) { w.vendor.pass(g.item, w.holder, memo) })
 
 	// Each business has its own book, so they can look at the same time. The outputs of one run in order.
 	type output func(*testing.T, *company, []*goods)
@@ -104,17 +101,44 @@ func recovered(f func()) (err any) {
 	return nil
 }
 
-func (w *world) playAll(seller *company, wanted func(*goods) bool, move step) (all []*goods) {
+// outputSlices is odd, so that the rows of a slice differ in their placements.
+const outputSlices = 9
+
+// placedRow is a case of TestOutputsAgree.
+type placedRow struct {
+	index     int // of rows
+	placement placement
+	featured  bool
+}
+
+// placedRows returns the cases that this run plays, in the order of the rows.
+func placedRows(t *testing.T) []placedRow {
+	var always, others []placedRow
 	for i, r := range rows {
 		possible := slices.DeleteFunc(slices.Clone(placements), func(p placement) bool { return r.impossible[p] != "" })
 		for k, p := range possible {
-			g := &goods{world: w, row: r, placement: p, seller: seller, quick: k == i/2%len(possible), sampled: i%7 == 0 || r.lateNews || r.ownWord || r.uncounted}
-			if (g.quick || suitetest.Wide()) && wanted(g) && (r.lateNews || r.ownWord || shoptest.IsConfidential(i) == w.confidential) {
-				try(w.t, g, func() {
-					g.play(move)
-					all = append(all, g)
-				})
+			c := placedRow{index: i, placement: p, featured: k == i/2%len(possible)}
+			if r.lateNews && c.featured { // lateNews reads these goods together, in one declaration
+				always = append(always, c)
+			} else {
+				others = append(others, c)
 			}
+		}
+	}
+	cases := slices.Concat(always, suitetest.Slice(t, outputSlices, others))
+	slices.SortStableFunc(cases, func(a, b placedRow) int { return a.index - b.index })
+	return cases
+}
+
+func (w *world) playAll(cases []placedRow, seller *company, wanted func(*goods) bool, move step) (all []*goods) {
+	for _, c := range cases {
+		r := rows[c.index]
+		g := &goods{world: w, row: r, placement: c.placement, seller: seller, featured: c.featured}
+		if wanted(g) && (r.lateNews || r.ownWord || shoptest.IsConfidential(c.index) == w.confidential) {
+			try(w.t, g, func() {
+				g.play(move)
+				all = append(all, g)
+			})
 		}
 	}
 	return all
@@ -126,12 +150,9 @@ func filter(all []*goods, keep func(*goods) bool) []*goods {
 
 func forSale(g *goods) bool { return !g.refused && !g.away }
 
-func isSampled(g *goods) bool { return g.sampled || suitetest.Wide() }
-
 // each is for outputs of one item at a time. Two run at once, since much of their time is spent waiting.
 func each(t *testing.T, all []*goods, f func(g *goods, id string)) {
 	var workers sync.WaitGroup
-	all = filter(all, isSampled)
 	for half := range slices.Chunk(all, len(all)/2+1) {
 		workers.Go(func() {
 			for _, g := range half {
@@ -481,7 +502,7 @@ func (g *goods) linkRefusal() fault.Code {
 
 // summaryFiles reads the file that a customer downloads from a link.
 func summaryFiles(t *testing.T, b *company, all []*goods) {
-	each(t, filter(all, func(g *goods) bool { return g.quick }), func(g *goods, id string) {
+	each(t, filter(all, func(g *goods) bool { return g.featured }), func(g *goods, id string) {
 		if code := g.linkRefusal(); code != "" {
 			if r := b.run("share-link", id, b.siteFlag(), "-o", "json"); !strings.Contains(r.stderr, string(code)) {
 				t.Errorf("%s: a link is made: %s", g, r.stdout)
@@ -500,9 +521,8 @@ func summaryFiles(t *testing.T, b *company, all []*goods) {
 // checkPages follows printed links. The page is calm exactly if there is no bad news.
 func checkPages(t *testing.T, b *company, all []*goods) {
 	t.Run("check page", func(t *testing.T) {
-		suitetest.NeedLong(t)
 		browser := browsertest.New(t)
-		for _, g := range filter(all, func(g *goods) bool { return g.quick && g.linkRefusal() == "" }) {
+		for _, g := range filter(all, func(g *goods) bool { return g.featured && g.linkRefusal() == "" }) {
 			browser.Open(b.link(g))
 			browser.Shows("on this summary")
 			page := browsertest.Eval[string](browser, `() => document.getElementById('result').innerHTML`)
@@ -537,7 +557,7 @@ func othersGoods(t *testing.T, b *company, all []*goods) {
 	check(t, "inbox", 0, inLines(b.types("inbox", "--ids")), all...)
 	b.openPage(t)
 	each(t, all, func(g *goods, id string) {
-		if suitetest.Long() && g.quick {
+		if g.featured {
 			check(t, "show JSON", describes, inJSON(b.json("show", id)), g)
 		}
 		check(t, "item page", describes, inHTML(b.page("item/"+id), "body"), g)

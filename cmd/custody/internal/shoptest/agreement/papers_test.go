@@ -28,11 +28,7 @@ func TestPapersAgreeWithTheRecord(t *testing.T) {
 	w := newWorldOn(t, ledger.RulesVersion4, false) // on which papers must add the corrections that only the book keeps
 	b := w.holder
 	t.Run("owners and routes", func(t *testing.T) { try(t, "a ring with a new stone", func() { checkOwnersAndRoutes(t, w) }) })
-	count := 6
-	if suitetest.Wide() {
-		count = 36
-	}
-	for seed := range count {
+	for seed := range suitetest.Size(6, 36) {
 		r := &randomGoods{Rand: rand.New(rand.NewPCG(uint64(seed), 0)), company: b, stock: fmt.Sprintf("G-%03d", seed)}
 		t.Run(r.stock, func(t *testing.T) {
 			try(t, r, func() {

@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -143,7 +142,6 @@ func laboratoryReports(t *testing.T, w *world) {
 			}
 		})
 		t.Run("check page", func(t *testing.T) {
-			suitetest.NeedLong(t)
 			browser := browsertest.New(t)
 			for i, r := range reportRows {
 				browser.Open(links[i])

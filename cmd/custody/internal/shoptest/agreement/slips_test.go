@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -109,30 +110,58 @@ var situations = []situation{
 }
 
 // TestEverySlip fixes each slip in each situation under rules version 5, checks that no other value has changed, and
-// undoes the fix. Outside wide runs, it tries each slip in one situation only, and each situation at least once.
+// undoes the fix.
 func TestEverySlip(t *testing.T) {
 	suitetest.NeedLong(t)
-	t.Run("confidential", func(t *testing.T) { everySlip(t, newWorldOn(t, ledger.RulesVersion5, true)) })
-	t.Run("open", func(t *testing.T) { everySlip(t, newWorldOn(t, ledger.RulesVersion5, false)) })
-}
-
-func everySlip(t *testing.T, w *world) {
-	for column, situation := range situations {
-		t.Run(situation.name, func(t *testing.T) {
-			p := newPlayer(t, map[string]*company{"owner": w.newShop("Example Bench"), "partner": w.newShop("Example Partner")})
-			p.play("inbox") // lets it receive mail
-			p.play("as partner")
-			p.play("inbox")
-			for row, slip := range slips {
-				isSampled := row%len(situations) == column && w.confidential == (row < len(situations))
-				if !isSampled && !suitetest.Wide() || slip.name == recount && situation.needsPiece {
-					continue
+	selected := suitetest.Slice(t, slipSlices, slipCases())
+	for name, confidential := range map[string]bool{"confidential": true, "open": false} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorldOn(t, ledger.RulesVersion5, confidential)
+			for column, situation := range situations {
+				cases := slices.DeleteFunc(slices.Clone(selected), func(c slipCase) bool {
+					return c.confidential != confidential || c.column != column
+				})
+				if len(cases) > 0 {
+					t.Run(situation.name, func(t *testing.T) { checkSlips(t, w, cases) })
 				}
-				c := &cell{player: p, slip: slip, situation: situation, stock: fmt.Sprintf("S-%c", 'A'+row)}
-				c.isPiece = slip.needsPiece() || situation.needsPiece || (row+column/2)%2 == 0 && slip.name != recount
-				t.Run(slip.name, func(t *testing.T) { try(t, "story", func() { c.check(t) }) })
 			}
 		})
+	}
+}
+
+// slipSlices is one less than the number of slips, so that a slice has nearly every slip and every situation.
+const slipSlices = 16
+
+// slipCase is one slip in one situation, on one kind of ledger.
+type slipCase struct {
+	confidential bool
+	row, column  int // indexes of slips and of situations
+}
+
+func slipCases() (all []slipCase) {
+	for _, confidential := range []bool{true, false} {
+		for column, situation := range situations {
+			for row, slip := range slips {
+				if slip.name != recount || !situation.needsPiece {
+					all = append(all, slipCase{confidential, row, column})
+				}
+			}
+		}
+	}
+	return all
+}
+
+// checkSlips plays cases between two new shops.
+func checkSlips(t *testing.T, w *world, cases []slipCase) {
+	p := newPlayer(t, map[string]*company{"owner": w.newShop("Example Bench"), "partner": w.newShop("Example Partner")})
+	p.play("inbox") // lets it receive mail
+	p.play("as partner")
+	p.play("inbox")
+	for _, at := range cases {
+		slip, situation := slips[at.row], situations[at.column]
+		c := &cell{player: p, slip: slip, situation: situation, stock: fmt.Sprintf("S-%c", 'A'+at.row)}
+		c.isPiece = slip.needsPiece() || situation.needsPiece || (at.row+at.column/2)%2 == 0 && slip.name != recount
+		t.Run(slip.name, func(t *testing.T) { try(t, "story", func() { c.check(t) }) })
 	}
 }
 
@@ -288,8 +317,8 @@ func linesWith(part, text string) (found string) {
 var (
 	logPosition = regexp.MustCompile(`(?i)(index|size|entry):? \d+|\d+ entries`)
 	// tellsHistory matches what gives an earlier value as such.
-	tellsHistory = regexp.MustCompile(`(?i)(amended the record|the (record|description) was (changed|corrected)|origin was corrected)[^|\n]*|also names \w+|` +
-		`\{field: [^}]*\}|(was|other_countries): .*`)
+	tellsHistory = regexp.MustCompile(`(?i)(amended the record|the (record|description) was (changed|corrected)|origin( of the \w+)? was corrected)[^|\n]*|` +
+		`also names \w+|\{field: [^}]*\}|(was|other_countries): .*`)
 	// listedCells matches the private notes in which an import keeps its row as it was.
 	listedCells = regexp.MustCompile(`details: \{[^}]*\}`)
 	// A declaration lists every country and name that was ever stated, for screening: in a field, and in the column

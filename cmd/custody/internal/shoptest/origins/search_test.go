@@ -38,14 +38,23 @@ func TestNoWrongOrigin(t *testing.T) {
 		for end := time.Now().Add(*search); time.Now().Before(end) && !t.Failed(); {
 			run(1 + rand.Uint64N(1e9))
 		}
-	case suitetest.Long():
+	default:
 		for seed := range suitetest.Size[uint64](1, longTestSeeds) {
 			run(seed + 1)
 		}
-		run(equalParcelsSeed)
-	default:
-		run(1)
 	}
+	total.check(t)
+}
+
+func TestNoWrongOriginOfEqualParcels(t *testing.T) {
+	suitetest.NeedLong(t)
+	total := &tally{}
+	play(t, equalParcelsSeed, total)
+	total.check(t)
+}
+
+// check fails if too few origins arrived, since a shop that records no answer would pass the search.
+func (total *tally) check(t *testing.T) {
 	t.Logf("%d stories: %d of %d origins arrived, after %d questions", total.stories, total.arrived, total.known, total.questions)
 	if total.known == 0 || 100*total.arrived < arrivedPercentMin*total.known {
 		t.Errorf("fewer than %d %% of the origins arrived", arrivedPercentMin)

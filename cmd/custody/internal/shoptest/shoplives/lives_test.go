@@ -27,7 +27,9 @@ var (
 const (
 	fixedSeeds = 4
 	shortSeed  = 3
-	shortSteps = 32 // up to its first restore
+	shortSteps = 8
+
+	revivedKeySeed = 3 // a restore revives the key of a removed computer, which then uses the key
 )
 
 // Counters of what only some orders of steps bring about.
@@ -36,6 +38,7 @@ const (
 	revivedKeyUsed = "revived key used"
 )
 
+// TestShopLives plays the start of one life, or what -seed and -search ask for.
 func TestShopLives(t *testing.T) {
 	switch {
 	case *oneSeed != 0:
@@ -52,20 +55,27 @@ func TestShopLives(t *testing.T) {
 			})
 		}
 		workers.Wait()
-	case suitetest.Wide():
-		t.Run("members", liveFixedSeeds)
-		t.Run("alone", func(t *testing.T) {
-			for seed := range uint64(fixedSeeds) {
-				t.Run(fmt.Sprint(seed+1), func(t *testing.T) {
-					t.Parallel()
-					liveAlone(t, seed+1, 0)
-				})
-			}
-		})
-	case suitetest.Long():
-		live(t, shortSeed, shortSteps)
 	default:
-		live(t, shortSeed, shortSteps/4)
+		live(t, shortSeed, shortSteps)
+	}
+}
+
+// TestFixedLives plays the whole lives of the fixed seeds, of members and of shops on their own.
+func TestFixedLives(t *testing.T) {
+	suitetest.NeedLong(t)
+	var seeds []uint64
+	for n := range uint64(fixedSeeds) {
+		seeds = append(seeds, n+1)
+	}
+	for _, seed := range suitetest.Slice(t, fixedSeeds, seeds) {
+		t.Run(fmt.Sprint("members ", seed), func(t *testing.T) {
+			t.Parallel()
+			wantEveryOutcome(t, seed, live(t, seed, 0))
+		})
+		t.Run(fmt.Sprint("alone ", seed), func(t *testing.T) {
+			t.Parallel()
+			liveAlone(t, seed, 0)
+		})
 	}
 }
 
@@ -74,23 +84,21 @@ func liveBoth(t *testing.T, seed uint64) {
 	t.Run("alone", func(t *testing.T) { liveAlone(t, seed, *steps) })
 }
 
-func liveFixedSeeds(t *testing.T) {
-	counts := make([]map[string]int, fixedSeeds)
-	t.Run("seed", func(t *testing.T) {
-		for i := range counts {
-			t.Run(fmt.Sprint(i+1), func(t *testing.T) {
-				t.Parallel()
-				counts[i] = live(t, uint64(i+1), 0)
-			})
-		}
-	})
-	names := []string{recordedAgain, revivedKeyUsed, string(retail.SoldTwice)}
+// wantEveryOutcome checks the counts of a fixed seed's whole life.
+func wantEveryOutcome(t *testing.T, seed uint64, done map[string]int) {
+	if t.Failed() {
+		return
+	}
+	names := []string{recordedAgain, string(retail.SoldTwice)}
+	if seed == revivedKeySeed {
+		names = append(names, revivedKeyUsed)
+	}
 	for _, a := range slices.Concat(operations, mishaps) {
 		names = append(names, a.name)
 	}
 	for _, name := range names {
-		if !t.Failed() && !slices.ContainsFunc(counts, func(done map[string]int) bool { return done[name] > 0 }) {
-			t.Errorf("no fixed seed has %q", name)
+		if done[name] == 0 {
+			t.Errorf("seed %d never has %q", seed, name)
 		}
 	}
 }

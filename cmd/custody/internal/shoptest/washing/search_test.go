@@ -30,7 +30,7 @@ const (
 	longSearchSeeds = 150
 )
 
-// quickSeeds are on a confidential, an open and a self-kept ledger.
+// quickSeeds are on a confidential, an open and a self-kept ledger. More than half of the kinds of steps succeed in them.
 var quickSeeds = []uint64{3, 8, 10}
 
 // Counters of what only some orders of steps bring about.
@@ -43,8 +43,9 @@ const (
 
 func TestNothingWashes(t *testing.T) {
 	total := &tally{done: map[string]int{}}
-	run := func(seed uint64) { t.Run(fmt.Sprint(seed), func(t *testing.T) { total.add(play(t, seed)) }) }
-	isLong := false
+	run := func(seed uint64) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { total.add(play(t, seed, stepsCount)) })
+	}
 	switch {
 	case *oneSeed != 0:
 		run(*oneSeed)
@@ -59,20 +60,30 @@ func TestNothingWashes(t *testing.T) {
 			})
 		}
 		workers.Wait()
-		isLong = total.seeds >= longSearchSeeds
-	case suitetest.Wide():
-		isLong = true
-		for seed := uint64(1); seed <= longTestSeeds || seed <= longSearchSeeds && total.missing() != nil; seed++ {
-			run(seed)
+		if total.seeds >= longSearchSeeds {
+			total.wantOutcomes(t, 0)
 		}
-	case suitetest.Long():
+	default:
+		suitetest.NeedLong(t)
 		for _, seed := range quickSeeds {
 			run(seed)
 		}
-	default:
-		run(quickSeeds[0])
+		seedsMin, seedsMax := suitetest.Size[uint64](0, longTestSeeds), suitetest.Size[uint64](0, longSearchSeeds)
+		for seed := uint64(1); seed <= seedsMin || seed <= seedsMax && total.missing() != nil; seed++ {
+			if !slices.Contains(quickSeeds, seed) {
+				run(seed)
+			}
+		}
+		total.wantOutcomes(t, suitetest.Size(len(allSteps())/2, 0))
 	}
-	total.report(t, isLong)
+	total.log(t)
+}
+
+// TestShortStory is the start of one story of TestNothingWashes.
+func TestShortStory(t *testing.T) {
+	if done := play(t, quickSeeds[0], 3); done[checkedHonest] == 0 {
+		t.Errorf("no goods were checked: %v", done)
+	}
 }
 
 // tally counts what succeeded in all seeds. Its add may be called concurrently.
@@ -91,14 +102,20 @@ func (c *tally) add(done map[string]int) {
 	}
 }
 
-// report fails a long run in which something never happened, since refusals are skipped and could blind the search.
-func (c *tally) report(t *testing.T, isLong bool) {
+func (c *tally) log(t *testing.T) {
 	var counts []string
 	for _, name := range slices.Sorted(maps.Keys(c.done)) {
 		counts = append(counts, fmt.Sprintf("%6d %s", c.done[name], name))
 	}
 	t.Logf("in %d seeds:\n%s", c.seeds, strings.Join(counts, "\n"))
-	if missing := c.missing(); isLong && missing != nil {
+}
+
+// wantOutcomes fails if more than missingMax outcomes never happened, since refusals are skipped and could blind the
+// search. Even a short search must check tainted and honest goods, and have news after a sale.
+func (c *tally) wantOutcomes(t *testing.T, missingMax int) {
+	missing := c.missing()
+	isEssential := func(name string) bool { return name == checkedTainted || name == checkedHonest || name == afterSale }
+	if len(missing) > missingMax || slices.ContainsFunc(missing, isEssential) {
 		t.Errorf("the search is blind: %q never succeeded", missing)
 	}
 }
@@ -139,8 +156,8 @@ func (w *world) deal() (deck []step) {
 	return deck
 }
 
-// play runs a seed, and counts what happened.
-func play(t *testing.T, seed uint64) (done map[string]int) {
+// play runs some steps of a seed, and counts what happened.
+func play(t *testing.T, seed uint64, steps int) (done map[string]int) {
 	w := newWorld(t, seed)
 	done = w.done
 	defer func() {
@@ -155,7 +172,7 @@ func play(t *testing.T, seed uint64) (done map[string]int) {
 	}
 	w.check(w.goods)
 	deck := w.deal()
-	for taken, tries := 0, 0; taken < stepsCount && tries < 20*stepsCount; tries++ {
+	for taken, tries := 0, 0; taken < steps && tries < 20*steps; tries++ {
 		if w.attempt(pick(w, deck)) {
 			taken++
 		}
