@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/custodyledger/custodyledger/consensus/raftlog"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // flipInFile flips a bit in every copy of a word, in place, and reports whether there was one.
@@ -39,6 +40,7 @@ func flipInFile(t *testing.T, path, word string) (found bool) {
 // A leader finds a flipped bit in its real files although nobody asks for the entry. It
 // falls silent, does not start again, and says which entry it is and who has to be up.
 func TestDamagedNodeNeitherLeadsNorVotes(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	for word, pattern := range map[string]string{"before": raftlog.StoreFile, "journaled": raftlog.WALDir + "/*.wal"} {
 		t.Run(pattern, func(t *testing.T) {
 			overWires(t, func(t *testing.T, c *realCluster, _ *wires) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 const crowd = crowdOver + 1
@@ -107,6 +108,7 @@ func TestLinger(t *testing.T) {
 // expected too, so that each wait is longer than the last, until one runs out or
 // the flow shows itself by bringing a crowd during every command.
 func TestLingerEndsUnderASteadyFlow(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	for _, rate := range []int{1, 2, 5, 20, 100} {
 		afterCommand(t, fmt.Sprint(rate, " a millisecond"), crowd, crowd, func(d deferring) {
 			flown := 0 // arrivals since the command went out; it takes a millisecond

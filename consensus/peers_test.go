@@ -20,6 +20,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	"go.uber.org/goleak"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 var testLedger = [32]byte{0x1d}
@@ -441,6 +443,7 @@ func (c *realCluster) settle() {
 // Three nodes over TLS with bbolt logs on disk: commit, kill the leader,
 // restart it, truncate, catch up, rejoin, and leave no goroutine behind.
 func TestRealCluster(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	ignoreNothing(t)
 	c := newRealCluster(t, func(c *Config) { c.PointerEntries, c.TrailingLogs = 32, 16 })
 	c.propose(50, "first")

@@ -3,11 +3,14 @@ package consensus
 import (
 	"slices"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // From every state of four nodes beside the leader, steps never lose a working majority, give
 // votes only as the ledger says, and come to an end; with all nodes up, at what it wants.
 func TestStepsAreSafeAndEnd(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	const states = 3 * 3 * 3 // in raft, on the ledger, and what answers
 	leader := ServerID{Node: "leader"}
 	for code := range states * states * states * states {

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // wires takes the place of TCP, so that TLS and raft's real transport run in virtual time.
@@ -113,6 +115,7 @@ func (c *realCluster) replicate(command string) {
 }
 
 func TestBrokenConnectionsAreReplaced(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	for name, harm := range map[string]func(*wires){
 		"half-open":                      func(w *wires) { w.each(func(line *wire) { line.halfOpen.Store(true) }) },
 		"reset in the middle of a frame": func(w *wires) { w.each(resetSoon) },
@@ -220,6 +223,7 @@ func (c *realCluster) refuses(clone *realMember) {
 }
 
 func TestCloneOnAnotherMachineIsRefused(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	for name, ownAddress := range map[string]bool{"with the original's address": false, "with its own address": true} {
 		t.Run(name, func(t *testing.T) {
 			overWires(t, func(_ *testing.T, c *realCluster, _ *wires) {
@@ -231,6 +235,7 @@ func TestCloneOnAnotherMachineIsRefused(t *testing.T) {
 }
 
 func TestMovedNodeStartsAndItsCloneDoesNot(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	overWires(t, func(_ *testing.T, c *realCluster, _ *wires) {
 		c.members[0].node.Shutdown()
 		moved := c.copyOf(c.members[0], true)

@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 )
 
@@ -316,6 +317,7 @@ func longer(varint []byte) []byte {
 // TestEveryFieldEveryChange does every change to every field of every event
 // type, at every depth, and checks the reason and the path of the field.
 func TestEveryFieldEveryChange(t *testing.T) {
+	suitetest.NeedLong(t)
 	count := 0
 	for _, body := range bodies() {
 		for _, c := range changes {

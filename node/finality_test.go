@@ -50,6 +50,7 @@ func (c *cluster) awaitFinal(size uint64, members ...*member) {
 }
 
 func TestEveryNodeHasTheFinalCheckpoint(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
@@ -91,6 +92,7 @@ func TestEveryNodeHasTheFinalCheckpoint(t *testing.T) {
 }
 
 func TestStatementsOfSeveralAssociations(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")

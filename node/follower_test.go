@@ -169,6 +169,7 @@ func followerKeepsUp(t *testing.T, c *cluster) {
 }
 
 func TestAPassOpensStatementsAndNothingElse(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	conn, certificate := c.asFollower(c.addFollower(c.members[0], "reads-1"), 1)
@@ -209,6 +210,7 @@ func (c changing) Fetch(ctx context.Context, r *custodyv1.FetchRequest, _ ...grp
 }
 
 func TestAFollowerDoesNotBelieveItsNode(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	c.stone(c.members[0], c.dealer(c.members[0], "anna"))
@@ -265,6 +267,7 @@ func (p proofRelay) GetConsistencyProof(ctx context.Context, r *custodyv1.GetCon
 }
 
 func TestALyingFollowerIsNoticedAndOverruled(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c, ctx := serve(t), t.Context()
 	source := c.members[0]

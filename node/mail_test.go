@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract/login"
 	"github.com/custodyledger/custodyledger/node/host/backup"
@@ -21,6 +22,7 @@ import (
 )
 
 func TestBooksOutlastRestoreAndRejoin(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	m := c.members[0]

@@ -170,6 +170,7 @@ func (c *cluster) awaitSettled(voters int, at ...*member) {
 }
 
 func TestActivationWaitsForAllNodes(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serveOn(t, ledger.RulesVersion1)
 	_, others := c.leader()

@@ -30,6 +30,7 @@ import (
 )
 
 func TestEveryNodeTakesSubmissionsAndReads(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	seller := c.dealer(c.members[0], "Seller")
@@ -54,6 +55,7 @@ func TestEveryNodeTakesSubmissionsAndReads(t *testing.T) {
 }
 
 func TestClientReachesAnyNode(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
@@ -75,6 +77,7 @@ func TestClientReachesAnyNode(t *testing.T) {
 }
 
 func TestSameEventTenTimesAtThreeNodes(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
@@ -107,6 +110,7 @@ func TestSameEventTenTimesAtThreeNodes(t *testing.T) {
 }
 
 func TestOneOfTwoOffersOnTheSameHeadStands(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	seller, one, two := c.dealer(c.members[0], "Seller"), c.dealer(c.members[0], "One"), c.dealer(c.members[0], "Two")
@@ -138,6 +142,7 @@ func TestOneOfTwoOffersOnTheSameHeadStands(t *testing.T) {
 }
 
 func TestSubmissionsSurviveTheLossOfTheLeader(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
@@ -201,6 +206,7 @@ func atLeast(have, want int) error {
 }
 
 func TestSubmitWithoutAMajority(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
@@ -233,6 +239,7 @@ func TestSubmitWithoutAMajority(t *testing.T) {
 }
 
 func TestReadAtLeastSizeWaits(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
@@ -279,6 +286,7 @@ func TestRestartOfAllNodes(t *testing.T) {
 }
 
 func TestWipedNodeIsRefusedAndRejoins(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")
@@ -427,6 +435,7 @@ func TestFoundingContinuesAfterACrash(t *testing.T) {
 }
 
 func TestHTTPOfANode(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	c.dealer(c.members[0], "Dealer")
@@ -466,6 +475,7 @@ func TestHTTPOfANode(t *testing.T) {
 // TestProcessMetrics is the one test that installs raft's figures, which are
 // kept once in a process.
 func TestProcessMetrics(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := found(t)
 	c.startWith(func(m *member, options *Options) { options.ProcessMetrics = m == c.members[0] }, c.members...)

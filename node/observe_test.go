@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/host/config"
 	"github.com/custodyledger/custodyledger/node/host/datadir"
@@ -66,6 +67,7 @@ func TestTracesFollowAWriteAndNameNobody(t *testing.T) {
 }
 
 func TestEveryRefusalToStartNamesACommand(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	// Only on rules version 1 does the genesis name every node that there will ever be.
 	c, other := foundOn(t, ledger.RulesVersion1), found(t)
@@ -113,6 +115,7 @@ func TestRaftMetricsHaveOnlyPrometheusNames(t *testing.T) {
 
 // Logs go to whoever runs the machine, so at no level do they tell who trades what.
 func TestLogsNameNobody(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	file, err := os.Create(filepath.Join(t.TempDir(), "log"))
 	must(t, err)

@@ -176,6 +176,7 @@ func shortTempDir(t *testing.T) string {
 }
 
 func TestFoundersWaitForALateFounder(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := found(t)
 	early, late := c.members[:2], c.members[2]
@@ -207,6 +208,7 @@ func TestFoundersWaitForALateFounder(t *testing.T) {
 
 // The image was taken after the installation, so the restored node looks like a founder that has never run.
 func TestAnImageFromBeforeTheFirstStartWaitsToo(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := found(t)
 	restored, signer, laggard := c.members[0], c.members[1], c.members[2]
@@ -230,6 +232,7 @@ func TestAnImageFromBeforeTheFirstStartWaitsToo(t *testing.T) {
 
 // The dead node stays in force until the handover, which needs its replacement.
 func TestAReplacementDoesNotWaitForTheDeadNode(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	c := serveInParallel(t)
 	a, b, dead := c.members[0], c.members[1], c.members[2]
 	c.awaitSettled(3, c.members...)

@@ -45,6 +45,7 @@ func TestLastNodeOfARecoveryComesToAnotherLeader(t *testing.T) {
 }
 
 func TestRecoveryKeepsALargerQuorum(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	c := serveInParallel(t)
 	preparing := c.members[0]
 	c.carry(&custodyv1.MembersPropose{Quorum: 3}, nil, c.members[:2]...)

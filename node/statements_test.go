@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -16,6 +17,7 @@ import (
 // Sellers who wait make checkpoints follow each other faster than the statements of a
 // bundle are gathered.
 func TestBundlesWhileCheckpointsFollowEachOther(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	t.Parallel()
 	c := serve(t)
 	dealer := c.dealer(c.members[0], "Dealer")

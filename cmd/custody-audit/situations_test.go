@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -195,6 +196,7 @@ func watchOnce(c scene) (int, []auditor.Standing) {
 }
 
 func TestSituations(t *testing.T) {
+	suitetest.NeedLong(t)
 	keys := apitest.New(t)
 	founded := pastWorld(t, func(g *ledger.Genesis) { g.Nodes[0].TLSKeySHA256 = keys.Genesis.Nodes[0].TLSKeySHA256 })
 	var running sync.WaitGroup // the cases mostly wait, so all of them run at once

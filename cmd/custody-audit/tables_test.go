@@ -32,6 +32,7 @@ import (
 )
 
 func TestTablesOfEveryKindOfEntry(t *testing.T) {
+	suitetest.NeedLong(t)
 	// Only untouched goods are amended here. For other goods, 'stats' follows rules that are no sum over rows.
 	mix := play.Everything
 	mix.Jewelry, mix.Issuers, mix.Mistakes = 8, 4, 0
@@ -50,6 +51,7 @@ func TestTablesOfEveryKindOfEntry(t *testing.T) {
 }
 
 func TestTablesOfAmendedGoods(t *testing.T) {
+	suitetest.NeedLong(t)
 	w := ledgerOfEveryKind(t, play.Version5, 2000)
 	d := writeTables(t, w)
 	d.sqlite(".read schema.sql")

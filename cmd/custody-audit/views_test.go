@@ -21,6 +21,7 @@ import (
 )
 
 func TestViewsMissNoGoods(t *testing.T) {
+	suitetest.NeedLong(t)
 	mix := play.Version5
 	mix.Papers, mix.Parts, mix.Merges, mix.Cuts, mix.Melts, mix.Issuers, mix.Revisions, mix.Mistakes = 20, 10, 5, 4, 4, 6, 8, 0
 	demanded := map[string]int{}

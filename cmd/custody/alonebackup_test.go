@@ -85,6 +85,7 @@ func editFile(path string, edit func([]byte)) {
 func flipByte(content []byte) { content[len(content)/2] ^= 1 }
 
 func TestAloneMissingBook(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := newBackedUpShop(t)
 	good, before := c.backup().File, c.files()
 	sure(0, os.Remove(c.book))
@@ -355,6 +356,7 @@ func filesWithText(dir, text string) (paths []string) {
 
 // A shop that never chose a folder gets its customer and price back after its book is damaged.
 func TestAloneDefaultBackupSavesADamagedBook(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	c := newLoneComputer(t)
 	for _, args := range readmeCommands(t)[:2] {
@@ -382,6 +384,7 @@ func TestAloneDefaultBackupSavesADamagedBook(t *testing.T) {
 }
 
 func TestAloneAsksForAnotherDrive(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	c := newLoneComputer(t)
 	for _, args := range readmeCommands(t)[:2] {

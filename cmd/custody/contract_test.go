@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // program runs a command with -o json, checks the twins in its result or error, and returns that.
@@ -79,6 +81,7 @@ func pick(value any, path string) string {
 }
 
 func TestContractForPrograms(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedger(t, 1)
 	maker, shop := newPageDealer(t, n, 0, "Maker"), newPageDealer(t, n, 0, "Shop")

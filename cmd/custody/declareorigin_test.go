@@ -15,6 +15,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // The made-up suppliers answer in full, in part and never.
@@ -112,6 +113,7 @@ func checkDeclaration(t *testing.T, folder string, want map[string]uint64) {
 
 // TestDeclareOrigin takes 200 mixed pieces from three suppliers outside the ledger from a list to a verified declaration.
 func TestDeclareOrigin(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	list, want := mixedStock()
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // The stones and their report numbers are made up.
@@ -53,6 +54,7 @@ func (d *pageDealer) wantUnpublished() {
 }
 
 func TestDiscreetCommandsPublishNothing(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	d := newDiscreetShop(t)
 	importing := []string{"import", "list.csv", "--discreet", "--yes", "--acquired=produced"}
@@ -77,6 +79,7 @@ func TestDiscreetCommandsPublishNothing(t *testing.T) {
 }
 
 func TestDiscreetAPIPublishesNothing(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	d := newDiscreetShop(t)
 	s := serve(t, func(args ...string) invocation {
@@ -99,6 +102,7 @@ func TestDiscreetAPIPublishesNothing(t *testing.T) {
 }
 
 func TestDiscreetAppAsksBeforeItPublishes(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	d := newDiscreetShop(t)
 	item := decodeItemID(d.types("show", "D-1", "-o", "json"))

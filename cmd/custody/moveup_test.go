@@ -36,6 +36,7 @@ func (c *loneComputer) wantRules(version uint32) {
 }
 
 func TestShopStartsOnlyOnTheNewestRules(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := &loneComputer{t, t.TempDir()}
 	c.fails(fault.Invalid, "start", "--name=Corner Shop", "--country=US", "--rules=4")
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // isNotFinal runs an acceptance that must be recorded, and then fail.
@@ -47,6 +48,7 @@ func (u unwitnessed) ships(name string) string {
 func (u unwitnessed) endDemand() { u.buyer.says("witness remove witness.example.org/w1") }
 
 func TestCommandsWaitUntilFinal(t *testing.T) {
+	suitetest.NeedLong(t)
 	u := newUnwitnessed(t)
 	u.seller.file("list.csv", "Stock,Carat\nL-1,1.01\n")
 	for _, line := range []string{"register --carat 2", "import list.csv"} {
@@ -78,6 +80,7 @@ func TestCommandsWaitUntilFinal(t *testing.T) {
 }
 
 func TestWebAPIWaitsUntilFinal(t *testing.T) {
+	suitetest.NeedLong(t)
 	u := newUnwitnessed(t)
 	u.ships("A")
 	u.buyer.says("inbox")
@@ -102,6 +105,7 @@ func TestWebAPIWaitsUntilFinal(t *testing.T) {
 }
 
 func TestPageWaitsUntilFinal(t *testing.T) {
+	suitetest.NeedLong(t)
 	u := newUnwitnessed(t)
 	stone := u.ships("A")
 	u.buyer.says("inbox")

@@ -39,6 +39,7 @@ func (d *pageDealer) shows(path string) string {
 
 // All goods are made up.
 func TestPageOfAJeweler(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedger(t, 1)
 	shop, rival := newPageDealer(t, n, 0, "Corner Shop"), newPageDealer(t, n, 0, "North Gems")

@@ -436,6 +436,7 @@ func TestOfficePageOfAReaderSignsNothing(t *testing.T) {
 }
 
 func TestOfficePageSignsOncePerClickAndOnlyAfterReview(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedger(t, 1)
 	north, clerk := newPageDealer(t, n, 0, "North Gems"), newClerk(t, n, 0)

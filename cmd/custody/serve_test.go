@@ -184,6 +184,7 @@ func diamond(stock, origin string) object {
 }
 
 func TestAPIAccess(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s, c := serveAlone(t)
 	tokens := map[string]string{}
@@ -299,6 +300,7 @@ func unzipped(content []byte) (all []byte) {
 
 // A wholesaler sells to a member and to a shop on its own. The shop's question and the supplier's late answer travel by API.
 func TestAPITrade(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n := pageLedger(t, 1)
 	buying := newPageMember(t, n, 0, "South Jewels", "US", custodyv1.Role_ROLE_RETAILER)

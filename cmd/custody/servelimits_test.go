@@ -9,9 +9,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/api"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 func TestAPIDeclarationHasALimitOfItems(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s, _ := serveAlone(t)
 	ask[api.Result](s, "/items", bands("A-1", 1, nil))

@@ -8,11 +8,14 @@ import (
 	"os"
 	"slices"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // TestAPIVectors replays the frozen exchanges of version 1, whose goods and names are made up.
 // The responses there leave out ids, times and sentences.
 func TestAPIVectors(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s, _ := serveAlone(t)
 	for line := range bytes.Lines(sure(os.ReadFile("testdata/api-v1.jsonl"))) {

@@ -238,6 +238,7 @@ func (y *typist) saved(form string, values url.Values) {
 }
 
 func TestTypedWordsAreKept(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	d := newSelfKeptShop(t, "Example Gems")
 	d.open("--passphrase-file=passphrase")
@@ -352,6 +353,7 @@ func typeIntoShop(d *pageDealer) {
 }
 
 func TestRewordedTextsAreListed(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	const altered = "ring, size not recorded for certain yet"
 	d := newSelfKeptShop(t, "Example Gems")

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // flipEachPage flips a bit in the first byte of each page of a bbolt file but the first two, and so in its root page.
@@ -22,6 +24,7 @@ func flipEachPage(path string) {
 
 // A start and the doctor give one diagnosis and one next step, which never counts on other nodes, and which works.
 func TestLoneNodeIsToldItsWayBack(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	const keepsLedger, fromBackup = "recover prepare", "recover prepare --from BACKUP"
 	for name, c := range map[string]struct {

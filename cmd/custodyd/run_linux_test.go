@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
 )
@@ -104,6 +105,7 @@ func wantExit(t *testing.T, process *exec.Cmd, code int) {
 }
 
 func TestNodeRunsAndStopsBehindAFullPipe(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := foundLoneNode(t)
 	var ends [2]int
 	must(0, syscall.Pipe2(ends[:], syscall.O_NONBLOCK|syscall.O_CLOEXEC))
@@ -135,6 +137,7 @@ func TestNodeOutlivesAClosedPipeAndSIGHUP(t *testing.T) {
 }
 
 func TestIdleNodeEndsWhenItsFolderIsReplaced(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := foundLoneNode(t)
 	var log strings.Builder
 	process := n.start(&log)

@@ -13,6 +13,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 	"github.com/hashicorp/raft-wal/metadb"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 const smallWALBytes = 64 << 10
@@ -66,6 +68,7 @@ func filesOf(t *testing.T, dir string) map[string]string {
 
 // Damage to a page is either harmless or is named, by a diagnosis and by a start alike. A panic would end the test.
 func TestDamagedPages(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	whole := killedLog(t)
 	for _, name := range []string{StoreFile, filepath.Join(WALDir, metadb.FileName)} {
 		refused := 0

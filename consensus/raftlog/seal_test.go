@@ -5,11 +5,14 @@ import (
 	"testing"
 
 	wal "github.com/hashicorp/raft-wal"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // A node whose WAL had a full file and no next one when the power went stores what
 // raft gives it, at this start and at each later one.
 func TestJournalAfterPowerCutAtRotation(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	for name, cut := range map[string]func(*wal.WAL, uint64) error{"full": fillUp, "newest removed": removeNewest} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

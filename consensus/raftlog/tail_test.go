@@ -16,6 +16,8 @@ import (
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/metadb"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // walFilesIn names the files of a WAL, the newest last.
@@ -41,6 +43,7 @@ func edit(t testing.TB, path string, change func([]byte) []byte) {
 
 // After damage from outside the log is whole or refused, never shorter.
 func TestJournalDamage(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	const count = 20
 	flip := func(find func(file, word []byte) int) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
@@ -194,6 +197,7 @@ const killedWriterFolder = "CUSTODY_TEST_KILLED_WRITER"
 // A process that is killed at any moment loses nothing that it had stored, and the log
 // goes on, through full files too.
 func TestKilledWriter(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	if dir := os.Getenv(killedWriterFolder); dir != "" {
 		writeUntilKilled(t, dir)
 	}

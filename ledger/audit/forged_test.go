@@ -279,6 +279,7 @@ func TestOpenings(t *testing.T) {
 // TestNaiveTwin judges forged and honest ledgers with the simplest code there
 // is, one entry at a time, and compares the verdict.
 func TestNaiveTwin(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	w := story(t)
 	for i := range w.entries {
 		for _, source := range []*copySource{w.source("whole"), w.forge(t, func(es []*ledger.Entry) []*ledger.Entry {

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 )
 
@@ -194,6 +195,7 @@ func TestPolicyAgreement(t *testing.T) {
 // TestProofAgreement: for all small sizes and indices each side accepts what the
 // other wrote, and refuses it for another leaf.
 func TestProofAgreement(t *testing.T) {
+	suitetest.NeedLong(t)
 	w := newWorld(t, 2, 2)
 	ours := onlyLog(w.policy, 0)
 	file, err := ours.Encode()

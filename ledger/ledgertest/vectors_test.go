@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -66,6 +67,7 @@ func golden(t *testing.T, path string, content []byte) {
 }
 
 func TestVectors(t *testing.T) {
+	suitetest.NeedLong(t)
 	foundings := map[string][]func(*ledger.Genesis){
 		"version4": {ledgertest.OnVersion3}, "stops": {ledgertest.OnVersion4},
 		"confidential": {ledgertest.OnVersion3}, "format3": {ledgertest.Confidential},

@@ -28,6 +28,7 @@ func documentedMass(g *provenance.Graph) (micrograms uint64) {
 
 // Only a document or its review adds documented mass, and never for a part that was unweighed when it was filed.
 func TestUnknownMassNeverBecomesDocumented(t *testing.T) {
+	suitetest.NeedLong(t)
 	type line struct {
 		item   ledger.ItemID
 		number int
@@ -78,6 +79,7 @@ func TestUnknownMassNeverBecomesDocumented(t *testing.T) {
 // Whatever was stated about goods stays with them, and passes to what is made of them. Only a dismissal can
 // remove a name; TestVersion4DiffersOnlyByItsRules checks which names it removes.
 func TestNothingStatedIsForgotten(t *testing.T) {
+	suitetest.NeedLong(t)
 	for seed := range suitetest.Size[uint64](4, 30) {
 		h := pt.NewHistory(t, seed)
 		seen := map[ledger.ItemID][]string{}

@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -23,6 +24,7 @@ type fixHistory struct {
 }
 
 func TestVersion4Properties(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	cast, _ := ledgertest.New(t, 2, ledgertest.OnVersion4).Cast(1)
 	mix := play.Version4

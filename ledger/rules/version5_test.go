@@ -8,12 +8,14 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Examples of each rule are in ledgertest/testdata/version5.txt.
 func TestUndoRestoresTheRecord(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	cast, _ := ledgertest.New(t, 2, ledgertest.OnVersion5).Cast(1)
 	undosInPieces := 0

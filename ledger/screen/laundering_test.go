@@ -64,6 +64,7 @@ func verdictWithout(rule Rule, item *provenance.Item, skip int) (worst Verdict) 
 }
 
 func TestPuttingRightLaundersNothing(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	seen := map[string]int{}
 	for seed := range suitetest.Size[uint64](8, 40) {

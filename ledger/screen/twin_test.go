@@ -337,6 +337,7 @@ func randomFacts(r *rand.Rand) *Facts {
 }
 
 func TestJudgeAgainstEveryPossibility(t *testing.T) {
+	suitetest.NeedLong(t)
 	r := rand.New(rand.NewPCG(4, 1))
 	seen := map[Verdict]int{}
 	for i := range 400 {

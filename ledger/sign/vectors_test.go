@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // vector is one case of a published collection with the verdict that the rule of this package gives.
@@ -220,6 +222,7 @@ func (v *vector) check(t *testing.T, how string, err error) {
 }
 
 func TestVectors(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	vectors := allVectors(t)
 	keeps, forgets := NewVerifier(PreparedKeysDefault), NewVerifier(0)
 	good := signedBy(2, 2)

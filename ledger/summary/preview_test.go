@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -13,6 +14,7 @@ import (
 
 // TestPreviewPredictsTheSummary files answers on the goods of random histories.
 func TestPreviewPredictsTheSummary(t *testing.T) {
+	suitetest.NeedLong(t)
 	seen := map[string]bool{}
 	for seed := range uint64(40) {
 		h := pt.NewHistory(t, seed)

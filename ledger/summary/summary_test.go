@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -218,6 +219,7 @@ func TestBundleWithoutListIsNotChecked(t *testing.T) {
 // TestRandomHistories checks that a summary loses no warning and no country, that a piece hides no concern of
 // its parts, and that it survives encoding.
 func TestRandomHistories(t *testing.T) {
+	suitetest.NeedLong(t)
 	for seed := range uint64(30) {
 		h := pt.NewHistoryVersion4(t, seed)
 		h.Steps(60)

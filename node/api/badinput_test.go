@@ -22,6 +22,7 @@ import (
 	protobuf "google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -131,6 +132,7 @@ func appendRequest(signed ledger.SignedEvent) *custodyv1.AppendRequest {
 // TestEveryFlipAndTruncation spoils a valid append in every possible single
 // way: none is recorded, each gets an answer that says something.
 func TestEveryFlipAndTruncation(t *testing.T) {
+	suitetest.NeedLong(t)
 	w := apitest.New(t)
 	server := w.Serve(0, w.Backend, nil)
 	conn := connect(t, server)

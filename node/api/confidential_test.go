@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -169,6 +170,7 @@ func refusedFor(err error) ledger.Reason {
 }
 
 func TestWhatSurvivesTheVote(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	c := newChain(t, ledgertest.OnVersion4)
 	c.sellPart("old part", "maker", partMass)

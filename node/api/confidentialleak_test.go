@@ -24,6 +24,7 @@ import (
 // TestConfidentialTrade has each of a wholesaler's customers call every RPC and route with every member's id, every
 // index, and every item and event id that it learns. The open ledger shows that the search finds what there is.
 func TestConfidentialTrade(t *testing.T) {
+	suitetest.NeedLong(t)
 	for name, test := range map[string]struct {
 		founding func(*ledger.Genesis)
 		readers  []string // "last" has a memo, and "maker" only the buyer's link

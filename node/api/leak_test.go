@@ -22,6 +22,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/web"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -59,6 +60,7 @@ func (m *market) stock(rival, partner string) *trade {
 // it is told of an item of the rival is to the letter what it is told of one that does not
 // exist.
 func TestRivalsLearnNothing(t *testing.T) {
+	suitetest.NeedLong(t)
 	m := newMarket(t)
 	theirs, own := m.stock("rival", "last"), m.stock("maker", "buyer")
 	for _, party := range []string{"rival", "maker"} {

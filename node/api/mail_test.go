@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -69,6 +70,7 @@ func (r oneReader) Reader(id sign.KeyID) (api.Reader, bool) {
 func (oneReader) Version() uint64 { return 1 }
 
 func TestBadMailInput(t *testing.T) {
+	suitetest.NeedLong(t)
 	w := apitest.New(t)
 	seller, buyer := w.Dealer(), w.Dealer()
 	stone := w.Register(seller)

@@ -42,6 +42,7 @@ const (
 // every read call on every item, and may get no more than docs/reference/privacy.md allows. One seed in three has an
 // open ledger, and the others have a confidential one.
 func TestNobodySeesMore(t *testing.T) {
+	suitetest.NeedLong(t)
 	methods, err := readMethods()
 	if err != nil {
 		t.Fatal(err)

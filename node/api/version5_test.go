@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -63,6 +64,7 @@ func (c chain) learns(party, name string, index uint64) (told, gets bool) {
 }
 
 func TestWhoLearnsOfARevision(t *testing.T) {
+	suitetest.NeedLong(t)
 	foundings := map[string]func(*ledger.Genesis){"open": ledgertest.OnVersion5, "confidential": ledgertest.ConfidentialOnVersion5}
 	for name, founding := range foundings {
 		t.Run(name, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 )
 
@@ -38,6 +39,7 @@ func wantDatedNow(t *testing.T, w *world, n *testNode) {
 }
 
 func TestWrongClockDatesNoSignature(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	for name, story := range map[string]func(t *testing.T, w *world, n *testNode){
 		"ahead from the start": func(t *testing.T, w *world, n *testNode) {
 			wrongBy := n.skew(year)

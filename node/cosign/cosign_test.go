@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -112,6 +113,7 @@ func checkSigned(t testing.TB, n *testNode) {
 }
 
 func TestIdleLedgerIsSignedAnewEveryFiveMinutes(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		w.run(w.nodes...)

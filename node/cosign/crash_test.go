@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/store"
@@ -40,6 +41,7 @@ func (s stored) RootAt(size uint64) (merkle.Hash, error) {
 // head, knows that it signed it, and signs no smaller one and no other root, also
 // when raft then gives it another history than it had before.
 func TestAPowerCutNeverMakesTwoRootsOfOneSize(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	random := rand.New(rand.NewPCG(3, 4))
 	for range 30 {
 		trade := storetest.NewTrade(storetest.Pseudorandom(random.Uint64()))

@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/node/contract"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
@@ -241,6 +242,7 @@ func TestCatchUpKeepsWhatItHasWhenItEnds(t *testing.T) {
 // TestCatchUpBelievesNobody has one peer lie in every way and another one be
 // honest: what reaches the store is the cluster's ledger or nothing.
 func TestCatchUpBelievesNobody(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	flip := func(at uint64, from int) func(uint64, *audit.Raw) {
 		return func(index uint64, raw *audit.Raw) {
 			if index == at {

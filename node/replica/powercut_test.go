@@ -74,6 +74,7 @@ func scenarios() []scenario {
 // log. Afterwards nothing that was acknowledged is missing, nothing stands
 // twice, and all nodes are equal and hold in an audit.
 func TestPowerCut(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	seedsForAllScenarios := (len(scenarios()) + cutsOfSeed - 1) / cutsOfSeed
 	seedsDefault := seedsForAllScenarios + suitetest.Size(0, 7)
 	seeds, first := number(t, powerCutSeeds, seedsDefault), number(t, powerCutFirst, 0)

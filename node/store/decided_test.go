@@ -6,12 +6,14 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestNoRecallOrRulingIsMissed(t *testing.T) {
+	suitetest.NeedLong(t)
 	for version, trade := range map[int]*storetest.Trade{3: storetest.NewTradeOnVersion3(picks(3)), 4: storetest.NewTradeOnVersion4(picks(4))} {
 		opts := storetest.NewCrashable().Options()
 		s := found(t, trade, opts)

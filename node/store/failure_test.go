@@ -41,6 +41,7 @@ func writes(op errorfs.Op) bool { return op.Kind.ReadOrWrite() == errorfs.OpIsWr
 // hang, and what is on the disk must be the state after one of the applies, no
 // earlier than the last pointer that was acknowledged.
 func TestWriteFailures(t *testing.T) {
+	suitetest.NeedLong(t)
 	trade := storetest.NewTrade(picks(3))
 	steps := script(trade, 12, 8)
 	failures := 0

@@ -63,6 +63,7 @@ func closeStore(t tb, s *store.Store) {
 // one can be asked, the other must answer alike: outcomes, entries, state, every
 // index, tree; and so must the store after it was closed and opened.
 func TestTwin(t *testing.T) {
+	suitetest.NeedLong(t)
 	rapid.Check(t, func(t *rapid.T) {
 		trade := storetest.NewTrade(func(n int) int { return rapid.IntRange(0, n-1).Draw(t, "pick") })
 		trade.Council = true

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
@@ -127,6 +128,7 @@ func (r tlogTiles) SaveTiles([]tlog.Tile, [][]byte) {}
 // TestOthersReadTheTiles: x/mod and torchwood verify checkpoint, tiles and
 // entries at random sizes.
 func TestOthersReadTheTiles(t *testing.T) {
+	suitetest.NeedLong(t)
 	w := apitest.New(t)
 	s := serve(t, w, config(w))
 	dealer := w.Dealer()

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // auditorPackages are all of our packages that custody-audit may link. An auditor has to trust each of them, so a new
@@ -102,6 +104,7 @@ func linkedBy(t *testing.T, program string) (l linked) {
 }
 
 func TestAuditorLinksLittle(t *testing.T) {
+	suitetest.NeedLong(t)
 	l := linkedBy(t, "./cmd/custody-audit")
 	t.Logf("%d handwritten lines, %d generated lines, %d outside modules", l.handwritten, l.generated, len(l.modules))
 	if l.handwritten > auditorLinesMax {

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // A read of the book that fails must never look like a book that has nothing to say. The check in this file finds the
@@ -173,6 +175,7 @@ func (c *typedClient) discards(p typedPackage, readers map[string]bool) (found [
 }
 
 func TestNoErrorOfTheBookIsDiscarded(t *testing.T) {
+	suitetest.NeedLong(t)
 	client := loadClient(t)
 	readers := client.bookReaders()
 	allowed := allowedDiscards(t)

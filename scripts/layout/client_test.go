@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // coreParts are the packages of the group core. A part imports only earlier ones.
@@ -68,6 +70,7 @@ func TestCheckerKeepsTheOrderOfTheCore(t *testing.T) {
 }
 
 func TestOnlyShopOpensTheCore(t *testing.T) {
+	suitetest.NeedLong(t)
 	opens := regexp.MustCompile(`\bcore\.(Open\(|Hooks\{)`)
 	for path, source := range texts(t) {
 		if strings.HasSuffix(path, ".go") && filepath.ToSlash(filepath.Dir(path)) != clientRoot+"shop" && opens.MatchString(source) {

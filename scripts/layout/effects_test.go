@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // Go evaluates every argument of a call, so cmp.Or(err, write()) writes even after a failure. The check in this file
@@ -138,6 +140,7 @@ func TestEffectsAfterFailureAreFound(t *testing.T) {
 }
 
 func TestNoEffectAfterFailure(t *testing.T) {
+	suitetest.NeedLong(t)
 	positions := token.NewFileSet()
 	var files []*ast.File
 	for name, source := range texts(t) {

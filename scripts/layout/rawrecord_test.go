@@ -16,6 +16,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // Outputs read stock.Item, which has the book's corrections. An output that read the ledger's own record would have to
@@ -130,6 +132,7 @@ func parseInto(t *testing.T, fileSet *token.FileSet, name, source string) *ast.F
 }
 
 func TestOutputsCannotReachTheRawRecord(t *testing.T) {
+	suitetest.NeedLong(t)
 	fileSet := token.NewFileSet()
 	packages, imports := loadGroups(t, fileSet, outputGroups)
 	if len(packages) < len(outputGroups) {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 const root = "../.."
@@ -99,6 +101,7 @@ func TestLinks(t *testing.T) {
 
 // Error messages, comments and configuration files refer to pages by path.
 func TestMentionedPagesExist(t *testing.T) {
+	suitetest.NeedLong(t)
 	mention := regexp.MustCompile(`\b(docs|deploy)/[\w/-]+\.md\b`)
 	files := readSources(t, ".md", ".go", ".yaml", ".yml", ".conf", ".sh", "")
 	for name, text := range files {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // What was signed before the first event is sent is recorded, chain by chain.
@@ -77,6 +78,7 @@ func TestChains(t *testing.T) {
 
 // With a clock that stands still, a trade without mistakes is recorded as expected.
 func TestTradeStandsStill(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := cast(t)
 	for _, mix := range []play.Mix{play.Plain, play.Trade} {
 		w := play.New(c, play.Options{Seed: 3, Mix: mix})

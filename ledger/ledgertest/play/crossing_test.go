@@ -51,6 +51,7 @@ var revisionOutcomes = map[string]string{
 
 // The rules and the naive model agree on restatements and undos, also of goods from before version 5.
 func TestRevisionHistories(t *testing.T) {
+	suitetest.NeedLong(t)
 	search(t, suitetest.Size(100, *revisionHistories), play.Version5, (*mixed).revise, revisionOutcomes)
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/play"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -33,6 +34,7 @@ const (
 // The rules and the naive model say the same of every event, with the same reasons, and
 // leave the same state; and nothing is made, lost or in two places on the way.
 func TestHistories(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := cast(t)
 	started := time.Now()
 	var next, failed, events, accepted atomic.Int64

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // All of these run in virtual time.
@@ -76,6 +77,7 @@ func near(t *testing.T, what string, got, want float64) {
 }
 
 func TestAFloodIsHeldToItsShareOnlyWhileOthersWrite(t *testing.T) {
+	suitetest.NeedLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := New(RateDefault, 8192)
 		a, b := flood(s, streamOf(1)), flood(s, Client{Party: ledger.PartyID{2}})

@@ -14,6 +14,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/host/backup"
 	"github.com/custodyledger/custodyledger/node/host/datadir"
 	"github.com/custodyledger/custodyledger/node/store"
@@ -150,6 +151,7 @@ func TestMakeIsBrokenOff(t *testing.T) {
 // TestVerifyRefuses: a backup of which anything is not as it was made is refused, and
 // by damage to its files never mistaken for a good one.
 func TestVerifyRefuses(t *testing.T) {
+	suitetest.NeedLong(t)
 	dir, s, trade := dataFolder(t)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)

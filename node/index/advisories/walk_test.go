@@ -340,6 +340,7 @@ func (u unflagged) Get(key []byte) ([]byte, error) {
 }
 
 func TestTheIndexEqualsAWalkOfTheLog(t *testing.T) {
+	suitetest.NeedLong(t)
 	met := map[line]bool{}
 	histories(t, func(t *testing.T, h history) {
 		g := h.graph(t)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -52,6 +53,7 @@ func checkReuse(t *testing.T, s Source, whole *provenance.Graph) {
 }
 
 func TestReusedSummariesEqualFreshOnes(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	t.Run("trade", func(t *testing.T) { histories(t, checkReuse) })
 	t.Run("late news", func(t *testing.T) {

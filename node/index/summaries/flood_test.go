@@ -90,6 +90,7 @@ func TestAStrangersDocumentCountsOnceConfirmed(t *testing.T) {
 
 // Nodes of older releases replay strangers' documents, and must sign the same bytes.
 func TestFloodedHistoriesEqualTheWholeLog(t *testing.T) {
+	suitetest.NeedLong(t)
 	for seed := range suitetest.Size[uint64](2, 12) {
 		h := pt.NewHistoryVersion4(t, seed)
 		rival := h.Admit(custodyv1.Role_ROLE_DEALER, "AE")

@@ -25,6 +25,7 @@ import (
 // A line that a restatement adds counts as a registration, because such a line inherits no document and has its own warning.
 // The only other allowance is the surplus of a weighing, which TestNoDocumentedOriginGrows limits.
 func TestNoOriginGrows(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	var grown int
 	accepted := acceptedOffers{}

@@ -220,6 +220,7 @@ func lateHistories(t *testing.T, steps int, use func(*testing.T, *lateHistory)) 
 
 // Version 2 keeps every stop and country of version 1 and raises no level, and nodes compute it as the whole log gives it.
 func TestLateNewsOnlyAdds(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	lateHistories(t, 200, func(t *testing.T, h *lateHistory) {
 		var arrived int
@@ -253,6 +254,7 @@ func TestLateNewsOnlyAdds(t *testing.T) {
 
 // An owner learns of every change of a summary: by an entry on its goods, by their advisories, or by View.Changed.
 func TestChangedListsAllLateNews(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	lateHistories(t, 160, func(t *testing.T, h *lateHistory) {
 		type known struct{ body, advisories string }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -251,6 +252,7 @@ var droppedCases = []struct {
 }
 
 func TestDroppedNumbers(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, c := range droppedCases {
 		t.Run(c.name, func(t *testing.T) {
@@ -298,6 +300,7 @@ func (w *lateWorld) namingProducer(id ledger.ItemID) *custodyv1.Attest {
 
 // A dismissed lie must leave the same summary as if nobody had filed it.
 func TestDismissedLieLeavesNoTrace(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	places := map[string]func(w *lateWorld, lie func(by *pt.Party, id ledger.ItemID)) ledger.ItemID{
 		"memo": func(w *lateWorld, lie func(*pt.Party, ledger.ItemID)) ledger.ItemID {

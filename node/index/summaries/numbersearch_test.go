@@ -22,6 +22,7 @@ import (
 // After each entry, version 4 must forgive a claim if, and only if, a naive twin calls the claim a typing error.
 // The cache and the list of changed summaries must notice each change.
 func TestDroppedNumbersWashNothing(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	var forgiven, kept int
 	searchSeeds(t, suitetest.Size[uint64](16, 100), func(t *testing.T, seed uint64) {

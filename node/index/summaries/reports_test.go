@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -276,6 +277,7 @@ func wantNoLeak(t *testing.T, g *provenance.Graph, s *signed.Summary) {
 }
 
 func TestVersion3IsVersion2WithReports(t *testing.T) {
+	suitetest.NeedLong(t)
 	histories(t, func(t *testing.T, s Source, g *provenance.Graph) { wantVersion2Within(t, s, subjectsOf(g)) })
 
 	t.Run("random histories with reports", func(t *testing.T) {

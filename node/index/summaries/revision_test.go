@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -480,6 +481,7 @@ var revisionCases = []struct {
 }
 
 func TestRevisions(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, c := range revisionCases {
 		t.Run(c.name, func(t *testing.T) { c.play(newRevisionWorld(t)) })
@@ -510,6 +512,7 @@ func (w *lateWorld) crowdedPiece(stones int, isPlain bool) ledger.ItemID {
 }
 
 func TestAllocationsGrowLinearlyWithRevisedLines(t *testing.T) {
+	suitetest.NeedLong(t)
 	allocations := func(stones int) float64 {
 		w := newRevisionWorld(t)
 		ring := w.crowdedPiece(stones, false)

@@ -28,6 +28,7 @@ var (
 
 // TestRevisionsWashNothing plays random trade, and compares the summaries before and after each revision and undo.
 func TestRevisionsWashNothing(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	var revisions int
 	accepted := acceptedOffers{}

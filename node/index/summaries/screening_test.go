@@ -48,6 +48,7 @@ func randomPolicy(random *rand.Rand, g *provenance.Graph) *screen.Policy {
 }
 
 func TestScreeningASummaryGivesTheVerdictOfTheEntries(t *testing.T) {
+	suitetest.NeedLong(t)
 	outcomes := map[[2]screen.Verdict]int{}
 	histories(t, func(t *testing.T, source Source, whole *provenance.Graph) {
 		source.Head.Version = signed.Version // later versions have late news, which the entries lack

@@ -116,6 +116,7 @@ func bodyOf(g *provenance.Graph, subject signed.Subject) *summary.Summary {
 }
 
 func TestSummariesEqualThoseOfTheWholeLog(t *testing.T) {
+	suitetest.NeedLong(t)
 	histories(t, func(t *testing.T, s Source, whole *provenance.Graph) {
 		subjects := subjectsOf(whole)
 		together := must(s.Payloads(t.Context(), subjects))

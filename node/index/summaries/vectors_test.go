@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -42,6 +43,7 @@ type fileVector struct {
 
 // TestVectors reads the committed entries, so that a change of the test worlds cannot change a vector.
 func TestVectors(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	if _, err := os.Stat(vectorsFile); *update && err != nil {
 		writeVectors(t)

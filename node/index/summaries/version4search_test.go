@@ -255,6 +255,7 @@ func makersBefore(item *provenance.Item, end uint64) (makers []string) {
 // TestVersion4DiffersOnlyByItsRules compares versions 3 and 4 of all live goods in random histories. It also checks that
 // no new rule washes bad news out, and that no maker comes from other goods.
 func TestVersion4DiffersOnlyByItsRules(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	applied := map[string]int{}
 	searchSeeds(t, suitetest.Size[uint64](6, 40), func(t *testing.T, seed uint64) {

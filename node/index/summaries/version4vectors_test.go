@@ -11,6 +11,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -23,6 +24,7 @@ const version4File = "../../../ledger/testdata/vectors/summaryversion4.jsonl"
 // TestVersion4Examples checks that each subject has the outline that SPEC.md, section 26, gives it in version 3, which
 // has the faults, and in version 4. With -update it writes version4File.
 func TestVersion4Examples(t *testing.T) {
+	suitetest.NeedLong(t)
 	var file []byte
 	for _, e := range version4Examples {
 		t.Run(e.name, func(t *testing.T) {

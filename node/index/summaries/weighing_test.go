@@ -49,6 +49,7 @@ func (s *stock) restate(id ledger.ItemID, mass uint64, component int) {
 // TestNoDocumentedOriginGrows has a dealer add every tolerance of the scales to goods with a certificate. The weight that
 // is shown as documented must stay within 2% of the certificate, and one point for each item.
 func TestNoDocumentedOriginGrows(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	var fallen int
 	searchSeeds(t, suitetest.Size[uint64](4, 30), func(t *testing.T, seed uint64) {
@@ -101,6 +102,7 @@ func (s *stock) cheat() {
 // weighs some stock on scales that are off by up to a quarter of a point, and restates what the scales show to the point.
 // The dealer also pools ten stones or more, and divides parcels. Version 4 must say the same of all goods as version 3.
 func TestHonestWeighingsLeaveNoMark(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	searchSeeds(t, suitetest.Size[uint64](1, 4), func(t *testing.T, seed uint64) {
 		s := newStock(t, seed)

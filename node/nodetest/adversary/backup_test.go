@@ -74,6 +74,7 @@ func (n *network) signedBy(trader *trader, members ...*member) *checkpoint.Note 
 
 // One node with an old backup learns from the others what it once signed, and refuses to run before it can vote.
 func TestOldBackupOfOne(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	old := n.backUp(n.goesOn(trader))

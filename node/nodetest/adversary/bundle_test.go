@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -32,6 +33,7 @@ func (n *network) bundleOf(m *member, item ledger.ItemID) []byte {
 // the statements name the entry that is missing. Made of the one from before, it verifies, and says to which size and
 // time; it proves nothing about what came later, and whoever asks for the item's state now sees the sale.
 func TestBundleWithoutLaterSale(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	trust, err := bundle.TrustGenesis(n.file)

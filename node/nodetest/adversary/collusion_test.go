@@ -67,6 +67,7 @@ func TestTwoLieDifferently(t *testing.T) {
 // Two that collude on one head get it final where k = 2. The third node stops when the note comes to it, and its head,
 // or any receipt from before, convicts both.
 func TestTwoCollude(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	c := conspire(t, 0)
 	r := c.one.seize(c.honest)

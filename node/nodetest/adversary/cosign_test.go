@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -48,6 +49,7 @@ func (n *network) goesOn(trader *trader) *checkpoint.Note {
 // One false cosign request cannot stop honest nodes, be it from the leader: they refuse, keep both heads, and go on. The
 // liar's own line under the true head of that size convicts it.
 func TestFalseCosignRequest(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	leader, _ := n.leader()
@@ -80,6 +82,7 @@ func TestFalseCosignRequest(t *testing.T) {
 // A request to cosign says what is committed. From anybody but the leader, that could make a node apply an entry that the
 // cluster then drops.
 func TestOnlyTheLeaderSaysWhatIsCommitted(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	c := conspire(t, 0)
 	r := c.one.seize(c.honest)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/evidence"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet/trade"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -14,6 +15,7 @@ import (
 // A dealer who sells one stone twice signs two events that follow one and the same. One of them is recorded at most, and
 // whoever holds both can make the holder of the key answer.
 func TestDealerSignsTwoChildren(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	third := n.dealer("chen")
@@ -30,6 +32,7 @@ func TestDealerSignsTwoChildren(t *testing.T) {
 // An event by a key that was revoked earlier in the log is refused by every node. A node that records it all the same
 // signs a head over it, which convicts that node.
 func TestRevokedKeySigns(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	clerk := n.clerk(trader.a)
@@ -51,6 +54,7 @@ func TestRevokedKeySigns(t *testing.T) {
 
 // An event of another ledger names that ledger, so that nobody can replay it here.
 func TestReplayFromAnotherLedger(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	elsewhere, err := trade.DealerOf(ledger.LedgerID{1}, "asha", trader.a.Key)

@@ -68,6 +68,7 @@ func forgedHistory(t *testing.T, lie func(at uint64, entries []*ledger.Entry) []
 
 // An old entry is rewritten and the tree built anew over it.
 func TestNodeRewritesEntry(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	forgedHistory(t, func(at uint64, entries []*ledger.Entry) []*ledger.Entry {
 		entries[at].RecordedAt++
@@ -99,6 +100,7 @@ func TestNodeReordersEntries(t *testing.T) {
 
 // Two roots for one size convict whoever signed both, without the entries.
 func TestNodeSignsTwoRoots(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	m, _ := n.leader()
@@ -115,6 +117,7 @@ func TestNodeSignsTwoRoots(t *testing.T) {
 // A node that takes a forged signature for a good one: as leader it has nothing recorded, because the others verify
 // again; and a head that it signs over such an entry convicts it.
 func TestNodeAcceptsForgedSignature(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	event := n.registration(trader.a)
@@ -147,6 +150,7 @@ func TestNodeAcceptsForgedSignature(t *testing.T) {
 // Who knows a later one refuses it, and who asks two nodes sees that one is behind. A node that cosigns a smaller head
 // after a larger one goes back on its word, which its own lines show.
 func TestNodeServesOldHead(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	m, _ := n.leader()

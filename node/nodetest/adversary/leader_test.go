@@ -70,6 +70,7 @@ func (n *network) has(m *member, size uint64) checkpoint.Checkpoint {
 // A leader that gives its followers different entries forks them, and the next request for a cosignature shows it: the
 // followers compare what it signed. Nothing becomes final on either side, and nobody stops.
 func TestLeaderTellsFollowersDifferentEntries(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	tellsDifferent(t, 0)
 }
@@ -175,6 +176,7 @@ func (r *reign) forkFollowers(trader *trader, followers []*member, publishes boo
 // With k = 2 of 3, two quorums have only the liar in common. The follower that is asked second has heard the other's
 // head, and refuses. The leader's own signatures under both heads convict it.
 func TestLeaderCannotForkFinality(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	r, honest := n.usurp()
@@ -192,6 +194,7 @@ func TestLeaderCannotForkFinality(t *testing.T) {
 // If neither follower can reach the other, both heads become final. The followers see each other's final checkpoint
 // when they meet again, keep what convicts, and stop.
 func TestLeaderForksFinalityOfNodesApart(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	leader, honest := n.leader()
@@ -249,6 +252,7 @@ func (n *network) forward(from, to string) {
 
 // A follower passes on no refusal that rests on the leader's word, whichever Raft entry the leader names for it.
 func TestLeaderInventsARefusal(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	r, honest := n.usurp()

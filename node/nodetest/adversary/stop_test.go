@@ -10,6 +10,7 @@ import (
 
 // A leader cannot stop its followers with an entry that says that they belong to another cluster.
 func TestFalseOpening(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	n, trader := trading(t, 0)
 	r, honest := n.usurp()

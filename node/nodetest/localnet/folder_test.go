@@ -37,6 +37,7 @@ func TestTerminate(t *testing.T) {
 
 // A node that does not come up says why.
 func TestStartFails(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	node := n.followers()[0]
 	n.must(node.Stop(n.ctx))
@@ -56,6 +57,7 @@ func TestStartFails(t *testing.T) {
 
 // A folder has one process.
 func TestSecondProcessIsRefused(t *testing.T) {
+	suitetest.NeedLong(t)
 	n := start(t, nil)
 	node := n.Nodes()[0]
 	n.refused(node, "in use", "run", "--config", node.ConfigPath())

@@ -12,11 +12,13 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
 )
 
 // Nodes do not outlive a program that was killed.
 func TestNodesEndWithTheirParent(t *testing.T) {
+	suitetest.NeedLong(t)
 	if testing.Short() || racetest.Enabled {
 		t.Skip("runs whole nodes; left out with -short and with the race detector")
 	}

@@ -222,6 +222,7 @@ func (p peers) Activate(ctx context.Context, node string, resolution []byte, lea
 // TestOldProgramsStandStill: an old program here only says that it is one. It would apply the
 // activation, so that any raft request which carried that to it shows.
 func TestOldProgramsStandStill(t *testing.T) {
+	suitetest.NeedLong(t)
 	simulate(t, firstChangeSeed, 3, func(c *cluster) {
 		install := func(m *member, old bool) {
 			m.old.Store(old)

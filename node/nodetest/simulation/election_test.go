@@ -6,11 +6,14 @@ import (
 	"time"
 
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // Three of four nodes run. Only the newest can win, because it has the longest log, and it needs
 // the vote of a node that was down while it joined.
 func TestMajorityElectsAfterAChangeOfMembers(t *testing.T) {
+	suitetest.NeedLong(t)
 	simulate(t, firstChangeSeed, 3, func(c *cluster) {
 		c.until("activation", func() bool { return c.activate(false) == "" })
 		c.recoverAndCheck()

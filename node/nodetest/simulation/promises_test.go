@@ -93,6 +93,7 @@ func TestCrashAtTheNthWrite(t *testing.T) {
 }
 
 func TestPowerCutRightAfterAcknowledgement(t *testing.T) {
+	suitetest.NeedLong(t)
 	scenario(t, func(c *cluster) {
 		for range 20 {
 			c.record(c.newStone())
@@ -117,6 +118,7 @@ func TestLeaderStopsBesideASilentNode(t *testing.T) {
 }
 
 func TestLeaderWithAFaultyDiskStops(t *testing.T) {
+	suitetest.NeedLong(t)
 	for name, fault := range map[string]struct {
 		inject func(*process)
 		stops  time.Duration
@@ -211,6 +213,7 @@ func TestLastingFaults(t *testing.T) {
 
 // Each of five nodes reaches only its two neighbours, so each sees another majority.
 func TestRing(t *testing.T) {
+	suitetest.NeedLong(t)
 	simulate(t, 1, 5, func(c *cluster) {
 		c.underLoad(c.random("load"), time.Second, func() {
 			for i := range c.members {

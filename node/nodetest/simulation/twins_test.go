@@ -39,6 +39,7 @@ const (
 // TestNodeThatRunsTwice searches for two final histories. One node runs twice, and each copy gives some of the
 // honest nodes a history of its own. That may succeed only if two honest nodes each failed to reach the other.
 func TestNodeThatRunsTwice(t *testing.T) {
+	suitetest.NeedLong(t)
 	count := cmp.Or(*twinSeeds, suitetest.Size[uint64](8, 48))
 	var oneFinal int
 	for n := range count {

@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
@@ -34,6 +35,7 @@ func sell(s *Shop, id string, item stock.Target, sale retail.Sale) ([]*outbox.Re
 }
 
 func TestKilledSaleIsNeitherLostNorDoubled(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	for step, survives := range map[string]int{"signed": 0, "stored": 1, "sent": 1, "settled": 1} {

@@ -86,6 +86,7 @@ func TestAmendedLotReachesItsBuyers(t *testing.T) {
 }
 
 func TestWhileNoQuorumSignsSummaries(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, m Market, confidential bool) {
 		wholesaler, shop := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
 		item := sellLine(wholesaler, shop, PartOf(m.Melee(wholesaler, false), "1ct/50")).Item
@@ -105,6 +106,7 @@ func TestWhileNoQuorumSignsSummaries(t *testing.T) {
 }
 
 func TestFirstOfferSaysWhatItReveals(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, m Market, confidential bool) {
 		seller, buyer := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
 		for i, line := range m.Stones(seller, 2, "100 USD") {
@@ -122,6 +124,7 @@ func TestFirstOfferSaysWhatItReveals(t *testing.T) {
 }
 
 func TestScreeningBySummaryKnowsTheSellerAndOldOrigins(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	seller, shop := m.Trader("Example Wholesaler"), m.Trader("Example Shop")
@@ -163,6 +166,7 @@ func fileReport(t *testing.T, s *Shop, item ledger.ItemID, content string) ledge
 }
 
 func TestMailAndFilesNameNobodyBeforeTheSeller(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	t.Run("offer of a part", func(t *testing.T) { checkNobodyIsNamedBeforeTheSeller(t, false) })
 	t.Run("part split off", func(t *testing.T) { checkNobodyIsNamedBeforeTheSeller(t, true) })
@@ -223,6 +227,7 @@ func checkNobodyIsNamedBeforeTheSeller(t *testing.T, splitOff bool) {
 }
 
 func TestDocumentsOnConfidentialGoods(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	ctx := t.Context()
 	m := NewMarket(t)

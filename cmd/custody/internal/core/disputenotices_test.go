@@ -17,11 +17,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestBothSidesAreToldOfARuling(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	vendor, shop, rival := m.Open(m.Dealer()), m.Open(m.Dealer()), m.Open(m.Dealer())
@@ -55,6 +57,7 @@ func TestBothSidesAreToldOfARuling(t *testing.T) {
 }
 
 func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	vendor, shop, buyer := m.Trader("Vendor"), m.Trader("Shop"), m.Trader("Buyer")
@@ -100,6 +103,7 @@ func TestSellerAndBuyerAreWarnedOfAnUpheldDispute(t *testing.T) {
 }
 
 func TestLaterRulingReplacesTheNotice(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	vendor, shop := m.Trader("Vendor"), m.Trader("Shop")

@@ -26,6 +26,7 @@ import (
 )
 
 func TestCopyEqualsAFreshListing(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx, random := NewMarket(t), t.Context(), rand.New(rand.NewPCG(1, 2))
 	shops := []*Shop{m.Open(m.Dealer()), m.Open(m.Dealer()), m.Open(m.Dealer())}

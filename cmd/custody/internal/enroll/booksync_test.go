@@ -8,9 +8,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 func TestRemovedComputerReadsNothingNew(t *testing.T) {
+	suitetest.NeedLong(t)
 	g := newGuild(t, honest)
 	ctx := t.Context()
 	first, _ := g.member()

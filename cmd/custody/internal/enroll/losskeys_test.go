@@ -241,6 +241,7 @@ func (c counter) wantMisuseNamed() {
 }
 
 func TestKeysThatARevivedKeyAddsGoWithIt(t *testing.T) {
+	suitetest.NeedLong(t)
 	g, ctx := newGuild(t, honest), t.Context()
 	owner, removed, _ := g.revive()
 	g.Backend.Advance(time.Since(g.Now()))

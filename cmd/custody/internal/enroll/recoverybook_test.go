@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/backup"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/office/mailbox"
 )
 
@@ -51,6 +52,7 @@ func (g *guild) damageBook() {
 }
 
 func TestDamagedBackupIsSentAgainOrReported(t *testing.T) {
+	suitetest.NeedLong(t)
 	g := newGuild(t, honest)
 	old, sheet := g.member()
 	s := g.backUpNote(old, "first")
@@ -70,6 +72,7 @@ func TestDamagedBackupIsSentAgainOrReported(t *testing.T) {
 }
 
 func TestBackupIsKeptByEverySponsor(t *testing.T) {
+	suitetest.NeedLong(t)
 	g := newGuild(t, honest)
 	a, sheet := g.member()
 	party := g.backUpNote(a, "before").Book.Party
@@ -93,6 +96,7 @@ func TestBackupIsKeptByEverySponsor(t *testing.T) {
 }
 
 func TestIncompleteBookIsReportedUntilSettled(t *testing.T) {
+	suitetest.NeedLong(t)
 	for _, end := range []string{"dismissed", "sent by a kept computer"} {
 		t.Run(end, func(t *testing.T) {
 			g := newGuild(t, honest)

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
 )
@@ -127,6 +128,7 @@ func demand(t *testing.T, dir string, l *log, size uint64, exactly bool) {
 }
 
 func TestExportAndExtend(t *testing.T) {
+	suitetest.NeedLong(t)
 	l := newLog("entry ", 66_000)
 	for _, size := range []uint64{1, 2, 255, 256, 257, 512, 513, 65_537} {
 		dir := t.TempDir()

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/export"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/index/summaries"
@@ -29,6 +30,7 @@ func (c exportedCopy) Entries(_ context.Context, from, to uint64, use func(uint6
 }
 
 func TestAuditConvictsTheSignersOfAFalseSummary(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Setenv("PATH", programtest.Dir(t))
 	check := func(err error) {
 		t.Helper()

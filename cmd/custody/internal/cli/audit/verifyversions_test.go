@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -193,6 +194,7 @@ func TestDeclarationCarriesMakersToScreening(t *testing.T) {
 }
 
 func TestOlderSummaryIsNamedOnce(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	e := newExporter(t)
 	stone := e.Make(e.party, pt.Rough(pt.Mined(pt.Carat, "BW")))[0]

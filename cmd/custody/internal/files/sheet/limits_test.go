@@ -112,6 +112,7 @@ func FuzzNumberFormat(f *testing.F) {
 }
 
 func TestTextHasTheRowLimitOfAWorkbook(t *testing.T) {
+	suitetest.NeedLong(t)
 	for _, end := range []string{"\n", "\r", "\r\n\r\n"} {
 		for extra, isRefused := range []bool{false, true} {
 			_, err := Read([]byte(strings.Repeat("a,1"+end, rowsMax+extra)), Format{}, func(string) bool { return false })

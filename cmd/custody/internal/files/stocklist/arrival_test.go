@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -33,6 +34,7 @@ const sampleLists = 400
 // TestConfirmedCellsArrive makes up lists and mappings. In a row that is sure, every filled cell of a confirmed column
 // and every stated fact must be in the record. In any row, a guess must not override what was confirmed.
 func TestConfirmedCellsArrive(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	counts := map[string]int{}
 	end := time.Now().Add(*searchFor)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // listsOfOneStone returns made-up lists that have a stone with a treatment cell: loose, and set in a ring.
@@ -39,6 +40,7 @@ func TestTreatmentsAreReadBySpecies(t *testing.T) {
 }
 
 func TestCodeWithSeveralMeaningsIsAQuestion(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, c := range []struct{ stone, cell, proposed string }{
 		{"Jadeite", "A", "N"}, {"Jadeite", "Type A", "N"}, {"Jadeite", "B", "B+I"}, {"Jadeite", "C", "D"}, {"Jade", "C", "D"},

@@ -165,6 +165,7 @@ func (s *Syncer) contents() string {
 }
 
 func TestComputersConverge(t *testing.T) {
+	suitetest.NeedLong(t)
 	const items = 5
 	for seed := range suitetest.Size[uint64](1, 4) {
 		random, store := rand.New(rand.NewPCG(seed, 1)), newMemory()

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"testing/iotest"
 
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -65,6 +66,7 @@ func TestOtherWordingVerifiesAsUncheckedText(t *testing.T) {
 }
 
 func TestOtherFactsFailDespiteTheirHash(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for name, change := range map[string]func(sample){
 		"country":     func(s sample) { s.Items[0].Materials[0].Countries = []string{"AU"} },

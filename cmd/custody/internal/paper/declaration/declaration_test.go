@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -54,6 +55,7 @@ var (
 )
 
 func TestEveryMaterialCountsOnceAndHasOwners(t *testing.T) {
+	suitetest.NeedLong(t)
 	for seed := range uint64(3) {
 		h := pt.NewHistory(t, seed+1)
 		h.Steps(120)

@@ -53,6 +53,7 @@ func markFields(set map[string]bool, v reflect.Value) {
 // The vectors have every field of the manifest, every fact and every refusal. They are issued archives:
 // add to them and never rewrite them.
 func TestVectors(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	if *update {
 		writeVectors(t)

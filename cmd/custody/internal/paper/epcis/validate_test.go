@@ -10,6 +10,8 @@ import (
 
 	"github.com/piprate/json-gold/ld"
 	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // schema compiles the JSON Schema of EPCIS 2.0 with formats asserted: without them
@@ -84,6 +86,7 @@ func TestSchema(t *testing.T) {
 
 // Neighbours of valid events that both the schema and the strict check refuse.
 func TestInvalidIsRefused(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := schema(t)
 	valid := world0(t)
 	event := func(change func(map[string]any)) func(map[string]any) {

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/volume"
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -92,6 +93,7 @@ func TestPapersOfAnEventfulRing(t *testing.T) {
 var zeroMass = regexp.MustCompile(`(^|[^\d.,])0(\.0+)?\s(g|ct)\b.{0,40}`)
 
 func TestNoPaperPrintsAMassOfZero(t *testing.T) {
+	suitetest.NeedLong(t)
 	h := pt.NewHistory(t, 1)
 	h.Steps(150)
 	h.EventfulRing()

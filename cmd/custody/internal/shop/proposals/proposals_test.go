@@ -423,6 +423,7 @@ func TestAnswerReturnsWithTheOldOrigin(t *testing.T) {
 }
 
 func TestAdoptionOnADividedLot(t *testing.T) {
+	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, _ trader) {
 		lot := maker.goods("form=piece count=10", "material=metal metal=gold fineness=750 mass=40g count=10")
 		part := maker.ship(dealer, shipping.LineRequest{Item: lot, Part: &custodyv1.Portion{Count: 4}, Price: money.Stored("100 USD")})

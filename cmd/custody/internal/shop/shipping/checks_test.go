@@ -103,6 +103,7 @@ func TestOfferedPartOfMetal(t *testing.T) {
 }
 
 func TestPaymentsStayWithAWaitingSale(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
@@ -138,6 +139,7 @@ func TestTotalWeightIsThatOfTheLines(t *testing.T) {
 }
 
 func TestPrintedShipment(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
@@ -164,6 +166,7 @@ func TestPrintedShipment(t *testing.T) {
 }
 
 func TestMetalKeepsItsShareOfThePrice(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	seller := m.Trader("North Gems")

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -46,6 +47,7 @@ func wantBooks(t *testing.T, seller, buyer *Shop, total, open, refund uint64) {
 }
 
 func TestReturnForCredit(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
@@ -83,6 +85,7 @@ func TestReturnForCredit(t *testing.T) {
 }
 
 func TestReturnOfAParcelInParts(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
@@ -99,6 +102,7 @@ func TestReturnOfAParcelInParts(t *testing.T) {
 
 // With confidential trade, the seller sees only the offered part of a lot that a member returns in part.
 func TestSaleDoesNotTakeTheCountOfAnOfferedReturn(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")

@@ -8,9 +8,11 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 func TestPartAcceptedElsewhereIsAPurchase(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for trade, genesis := range map[string]func(*ledger.Genesis){"open": ledgertest.OnVersion5, "confidential": ledgertest.ConfidentialOnVersion5} {
 		t.Run(trade, func(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -22,6 +23,7 @@ func revisionBody(shipment string, o *book.Offer, serial int, fineness string) [
 }
 
 func TestRevisionIsChecked(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	owner, holder, stranger := m.Trader("North Gems"), m.Trader("Corner Shop"), m.Trader("South Gems")

@@ -55,6 +55,7 @@ func tradeTotal(s *Shop, kind book.TradeKind) string {
 }
 
 func TestShipmentFillsTheBuyersBook(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
@@ -103,6 +104,7 @@ func TestShipmentFillsTheBuyersBook(t *testing.T) {
 }
 
 func TestReportsTravelAndInvoicesStay(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	first, second, third := m.Trader("First"), m.Trader("Second"), m.Trader("Third")
@@ -143,6 +145,7 @@ func TestReportsTravelAndInvoicesStay(t *testing.T) {
 }
 
 func TestMemoSettlesByTicks(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
@@ -172,6 +175,7 @@ func TestMemoSettlesByTicks(t *testing.T) {
 }
 
 func TestKeptGoodsAreNotBoughtUnaskedAtAnotherPrice(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")
@@ -235,6 +239,7 @@ func TestInterruptedShipmentArrivesOnce(t *testing.T) {
 }
 
 func TestShipmentWithoutRoomInAMailbox(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, name := range []string{"absent", "full"} {
 		t.Run(name, func(t *testing.T) {
@@ -273,6 +278,7 @@ func TestShipmentWithoutRoomInAMailbox(t *testing.T) {
 }
 
 func TestBadManifestIsRefusedWithItsCause(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	seller, buyer, stranger := m.Trader("North Gems"), m.Trader("Corner Shop"), m.Trader("Stranger")

@@ -87,6 +87,7 @@ func TestNumberOfASoldLotMeansTheSoldGoods(t *testing.T) {
 }
 
 func TestSplitPartOfAParcelKeepsItsGrades(t *testing.T) {
+	suitetest.NeedLong(t)
 	for _, c := range []struct {
 		trade              func(*ledger.Genesis)
 		discreet, isLocked bool

@@ -55,6 +55,7 @@ func TestShipmentIsTheSameEverywhereAndStays(t *testing.T) {
 }
 
 func TestBookThatMissedAnOfferSaysSo(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	seller, program := m.Trader("North Gems"), m.Trader("Corner Shop")
@@ -130,6 +131,7 @@ func TestPartOnMemoStaysInTheOwnersBook(t *testing.T) {
 }
 
 func TestShipmentNumbersAreUsedOnce(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	first, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
@@ -159,6 +161,7 @@ func TestShipmentNumbersAreUsedOnce(t *testing.T) {
 }
 
 func TestLostOffersStayDroppedOnAllComputers(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
@@ -179,6 +182,7 @@ func TestLostOffersStayDroppedOnAllComputers(t *testing.T) {
 }
 
 func TestReceiverSeesAWithdrawal(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
@@ -194,6 +198,7 @@ func TestReceiverSeesAWithdrawal(t *testing.T) {
 }
 
 func TestPaymentsOfTwoComputersOnAWaitingSaleAddUp(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	owner, shop := m.Trader("North Gems"), m.Trader("Corner Shop")

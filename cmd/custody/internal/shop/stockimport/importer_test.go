@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -105,6 +106,7 @@ func outline(p *Plan) string {
 }
 
 func TestNextList(t *testing.T) {
+	suitetest.NeedLongOrRace(t)
 	const numbered, bare, reports, sized = "sku,ct,color,price\n", "ct,color,clarity\n", "sku,ct,lab,report\n", "sku,ct,measurements\n"
 	for name, c := range map[string]struct{ first, next, want string }{
 		"sorted otherwise":      {numbered + "A1,1,G\nA2,2,G", numbered + "A3,1,G\nA2,2,G", "new 1 same 1 gone 1"},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/screen"
@@ -48,6 +49,7 @@ func listed(s *summary.Summary) (all []part) {
 }
 
 func TestRandomGoodsLookNoBetter(t *testing.T) {
+	suitetest.NeedLong(t)
 	var restated, refused int
 	for seed := range uint64(20) {
 		h := pt.NewHistoryVersion4(t, seed)

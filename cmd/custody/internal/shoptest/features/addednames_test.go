@@ -15,6 +15,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 )
@@ -41,6 +42,7 @@ func (b *bench) wantClean(item ledger.ItemID) {
 }
 
 func TestNameThatAnAnswerAddsIsScreened(t *testing.T) {
+	suitetest.NeedLong(t)
 	onOpenAndConfidential(t, func(b *bench) {
 		t := b.t
 		const recycledGold = "gold 999 100g origin=recycled"

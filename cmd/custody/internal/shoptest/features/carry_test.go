@@ -180,6 +180,7 @@ func TestExpiredDocument(t *testing.T) {
 }
 
 func TestVoidedSale(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for left, version := range []func(*ledger.Genesis){ledgertest.OnVersion4, ledgertest.OnVersion3} {
 		t.Run(fmt.Sprint(left), func(t *testing.T) {

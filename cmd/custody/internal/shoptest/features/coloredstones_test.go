@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -51,6 +52,7 @@ func TestBenchWorkAfterReweighing(t *testing.T) {
 }
 
 func TestNamesClaimOnlyWhatIsRecorded(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newStore(t)
 	for i, c := range []struct {
 		name, is string

@@ -41,6 +41,7 @@ func (b *bench) planPhoneAnswer(supplier, country string) (*origin.Answer, error
 }
 
 func TestAskerIsToldThatItsSupplierHasLeft(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	importer, wholesaler, _ := threeMembers(t)
 	importer.sell(wholesaler, importer.buy("LOT", Castings, unknownLot).Item)
@@ -113,6 +114,7 @@ func checkMiddleOwnerIsToldWhomToWarn(t *testing.T, splitOff bool) {
 }
 
 func TestAnswerWithoutMiningCountryOnResoldGoods(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	importer, wholesaler, _ := threeMembers(t)
 	ring := importer.typeIn(Castings, "INV-1", "IMP", "1")[0]

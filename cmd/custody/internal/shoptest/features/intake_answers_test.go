@@ -25,6 +25,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -48,6 +49,7 @@ func TestLaterAnswerAboutAColumnIsADifference(t *testing.T) {
 }
 
 func TestLaterAnswerWithdrawsAClaim(t *testing.T) {
+	suitetest.NeedLong(t)
 	const list = "SKU,Name,Metal,Stone,Carat,Origin,Treatment,Qty\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,None,20\n"
 	for value, withdrawal := range map[string]readout.Remedy{
 		"2.origin":     {Key: dialog.KeyOrigin, Value: "made-in"},
@@ -132,6 +134,7 @@ func rowsThatKeepAClaim(i *stockimport.Import) (numbers string) {
 
 // A claim that the shop's answers no longer support is never passed over in silence.
 func TestImportNamesTheClaimsThatItKeeps(t *testing.T) {
+	suitetest.NeedLong(t)
 	const (
 		stones = "SKU,Stone,Carat,Origin,Treatment\nC-1,Natural ruby,1.0,SL,None\nC-2,Natural ruby,1.5,Kenya,Heated\n"
 		rings  = "SKU,Name,Metal,Stone,Carat,Origin,Treatment\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,None\nC-2,Band,14K gold,,,,\n"
@@ -173,6 +176,7 @@ func TestEmptyCellKeepsAClaimWithoutWarning(t *testing.T) {
 }
 
 func TestRecordFollowsTheLatestAnswer(t *testing.T) {
+	suitetest.NeedLong(t)
 	const list = "SKU,Name,Metal,Stone,Carat,Origin\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique\n"
 	want := map[string][2]string{"mined": {"Mozambique", ""}, "made-in": {"", "Mozambique"}, "unknown": {}}
 	for _, answers := range []string{
@@ -197,6 +201,7 @@ func TestRecordFollowsTheLatestAnswer(t *testing.T) {
 }
 
 func TestAnswersDoNotUndoAFixByHand(t *testing.T) {
+	suitetest.NeedLong(t)
 	const list = "SKU,Name,Metal,Stone,Carat,Origin,Treatment\nC-1,Ruby ring,14K gold,Ruby,1.0,SL,None\n"
 	first := dialog.Answers{dialog.KeyOrigin: "mined", "origin:SL": "Sri Lanka", "treatment:None": "untreated"}
 	for name, c := range map[string]struct {
@@ -245,6 +250,7 @@ func TestImportSaysThatItWouldReplaceAFixOfAStone(t *testing.T) {
 }
 
 func TestLaterAnswerFindsTheDeliveryOfItsRow(t *testing.T) {
+	suitetest.NeedLong(t)
 	const list = "SKU,Name,Metal,Stone,Carat,Origin,Qty,Supplier,Invoice\nC-1,Ruby ring,14K gold,Natural ruby,1.0,%s,%d,North,%s\n"
 	for _, second := range []string{"", "Tanzania", "India"} {
 		t.Run(second, func(t *testing.T) {
@@ -272,6 +278,7 @@ func (s store) sellsToMember(count uint32) {
 }
 
 func TestFixReachesSoldPiecesAfterAnImportsCorrection(t *testing.T) {
+	suitetest.NeedLong(t)
 	const list = "SKU,Name,Metal,Stone,Carat,Origin,Qty\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Mozambique,20\n"
 	// The command repeats the values. The page sends none, and its box for the sold pieces may be empty or missing.
 	for name, c := range map[string]struct {
@@ -340,6 +347,7 @@ func TestImportNamesSoldPiecesOfAnotherNature(t *testing.T) {
 }
 
 func TestInvoiceCountsThePiecesThatMembersTook(t *testing.T) {
+	suitetest.NeedLong(t)
 	for name, weights := range map[string]string{"weighed": "3,1.0", "only the stone": ",1.0", "not weighed": ","} {
 		t.Run(name, func(t *testing.T) {
 			s := newStore(t, ledgertest.OnVersion5)
@@ -358,6 +366,7 @@ func TestInvoiceCountsThePiecesThatMembersTook(t *testing.T) {
 }
 
 func TestCorrectedInvoiceCountsOnce(t *testing.T) {
+	suitetest.NeedLong(t)
 	for _, weight := range []string{"3", ""} {
 		for _, buyer := range []string{"nobody", "a customer", "a member"} {
 			for _, corrected := range []uint32{25, 18} {
@@ -389,6 +398,7 @@ func TestCorrectedInvoiceCountsOnce(t *testing.T) {
 }
 
 func TestInvoiceAndAnswerCorrectedTogether(t *testing.T) {
+	suitetest.NeedLong(t)
 	const list = "SKU,Name,Metal,Stone,Carat,Origin,Supplier,Invoice,Qty\nC-1,Ring,14K gold,Natural ruby,0.2,SL,North,77,"
 	first := dialog.Answers{dialog.KeyOrigin: "mined", "origin:SL": "Sierra Leone"}
 	later := dialog.Answers{dialog.KeyOrigin: "mined", "origin:SL": "Sri Lanka"}
@@ -447,6 +457,7 @@ func TestCorrectionOfAStoneKeepsOrShowsWhatWasFixed(t *testing.T) {
 }
 
 func TestImportNamesSoldGoodsThatKeepAClaim(t *testing.T) {
+	suitetest.NeedLong(t)
 	for name, list := range map[string]string{
 		"a stone": "SKU,Stone,Carat,Treatment\nC-1,Natural ruby,1.0,None\nC-2,Natural ruby,1.5,Heated\n",
 		"a ring":  "SKU,Name,Metal,Stone,Carat,Treatment\nC-1,Ruby ring,14K gold,Natural ruby,1.0,None\n",
@@ -484,6 +495,7 @@ func TestLaterAnswerWithdrawsANature(t *testing.T) {
 // In any order of answers, refusals, sales and fixes, an import with corrections leaves each claim as the latest answers
 // have it, unless a person has set that claim.
 func TestRecordHasTheLatestWord(t *testing.T) {
+	suitetest.NeedLong(t)
 	const list = "SKU,Name,Metal,Stone,Carat,Origin,Treatment,Qty\nC-1,Ruby ring,14K gold,Natural ruby,1.0,Thailand,None,200\n"
 	byHand := typedgoods.Values{"1.origin": "Peru", "2.origin": "Kenya", "2.treatments": "heated", "customs-origin": "Italy"}
 	names := slices.Sorted(maps.Keys(byHand))

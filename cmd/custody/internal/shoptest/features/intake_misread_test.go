@@ -106,6 +106,7 @@ func TestMisreadOriginsAreCorrectedInOneStep(t *testing.T) {
 }
 
 func TestPapersGiveACorrectionThatTheBookKeeps(t *testing.T) {
+	suitetest.NeedLong(t)
 	s, ctx := newStore(t, ledgertest.OnVersion3), t.Context() // which has no amendments
 	s.importsMisread("C-1,2")
 	gaps := func() string { return book.JSONText(Must(s.Supplier.Gaps(""))) }
@@ -175,6 +176,7 @@ func TestMisreadGoodsOnOfferWait(t *testing.T) {
 }
 
 func TestKeptCorrectionIsAmendedOnceItCanBe(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newStore(t, ledgertest.OnVersion4) // which cannot amend sold goods
 	s.importsMisread("C-1,1")
 	s.order(1, 1)
@@ -188,6 +190,7 @@ func TestKeptCorrectionIsAmendedOnceItCanBe(t *testing.T) {
 }
 
 func TestMemberWhoBuysCorrectedGoodsIsListed(t *testing.T) {
+	suitetest.NeedLong(t)
 	s, ctx := newStore(t, ledgertest.OnVersion3), t.Context()
 	s.importsMisread("N-1,1")
 	s.settles(registry.Misread{})
@@ -207,6 +210,7 @@ func TestMemberWhoBuysCorrectedGoodsIsListed(t *testing.T) {
 }
 
 func TestDeclarationDisownsAnOrigin(t *testing.T) {
+	suitetest.NeedLong(t)
 	s, ctx := newStore(t), t.Context()
 	s.importsMisread("N-1,1", "given,1")
 	for _, to := range []declaration.Destination{"", declaration.US} {

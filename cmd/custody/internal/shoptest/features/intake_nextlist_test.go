@@ -21,6 +21,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -56,6 +57,7 @@ func (s store) correctsAll(list string) stockimport.ImportResult {
 }
 
 func TestImportWarnsOfTheMarkOfARestatement(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newStore(t)
 	seller := &bench{s.m.Trader("Importer"), t, s.m}
 	stone := seller.enter("D-1", diamond+"mass=0.6ct origin=CA").Item
@@ -69,6 +71,7 @@ func TestImportWarnsOfTheMarkOfARestatement(t *testing.T) {
 }
 
 func TestRowIsComparedWithTheWholePiece(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newStore(t)
 	s.imports(mixedHeader + "D-1,Loose stone,,,Diamond,0.60,1,Australia,500 USD\nD-2,Loose stone,,,Diamond,0.55,1,Canada,400 USD\n" +
 		"D-3,Loose stone,,,Diamond,0.20,1,Canada,\nD-4,Loose stone,,,Diamond,0.30,1,Australia,\nM-1,Ring,14K YG,4.0,,,,,200 USD\n")
@@ -111,6 +114,7 @@ func TestRowIsComparedWithTheWholePiece(t *testing.T) {
 
 // Release 0.8.0 corrected such a ring by giving it the stone of its row a second time.
 func TestCorrectionTakesOutADoubledStone(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newStore(t)
 	s.imports(mixedHeader + "D-1,Loose stone,,,Diamond,0.60,1,Australia,\n")
 	s.assemble("R-1", []string{"gold 14k 3g"}, "D-1")
@@ -127,6 +131,7 @@ func TestCorrectionTakesOutADoubledStone(t *testing.T) {
 }
 
 func TestParcelAndPieceAreCorrectedTogether(t *testing.T) {
+	suitetest.NeedLong(t)
 	for _, rows := range []string{"P-1,Loose stone,,,Diamond,0.15,15,%[1]s,\nR-1,Ring,18K,4.01,Diamond,0.05,5,%[1]s,\n",
 		"R-1,Ring,18K,4.01,Diamond,0.05,5,%[1]s,\nP-1,Loose stone,,,Diamond,0.15,15,%[1]s,\n"} {
 		t.Run(rows[:3], func(t *testing.T) {
@@ -239,6 +244,7 @@ func (s store) sellsMissing(list string) stockimport.ImportResult {
 func (s store) salesCount() int { return len(Must(s.Fresh().Book.Trades(book.Sales))) }
 
 func TestMissingGoodsAreSoldOnceAndByChoice(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newStore(t)
 	s.imports(fullShelf)
 	const all = "[D-1 Loose diamond, diamond 0.50 ct E-1 Hoops: all 2 pieces C-1 Box chain: 3 of 8 pieces P-1 Loose diamonds: 5 of 20 stones, 0.30 ct]"
@@ -277,6 +283,7 @@ func TestSaleOfMissingPiecesTakesTheOldestDelivery(t *testing.T) {
 }
 
 func TestGoodsThatAreAccountedForAreNotMissing(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newStore(t)
 	s.imports(fullShelf)
 	WantEqual(t, "a list without quantities", s.missing("SKU,Name,Metal\nC-1,Box chain,14K gold\nB-1,Plain band,14K gold\nE-1,Hoops,14K gold\n"+

@@ -7,11 +7,13 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sanctions"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 // The refiners and the list in this test are made up.
 func TestAnyRefinerReachesScreening(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newStore(t)
 	names := []string{"Образец Металл", "示例精炼", "Alder + Birch “Metals”", strings.Repeat("Longname ", 8) + "Works", "Example Refinery"}
 	file := sanctions.File{Name: "made-up.csv", Data: []byte("name\n" + strings.Join(names, "\n") + "\n")}

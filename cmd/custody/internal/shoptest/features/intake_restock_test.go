@@ -226,6 +226,7 @@ func TestStopOnAnotherDeliveryWarns(t *testing.T) {
 }
 
 func TestNextListPartByPart(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newStore(t)
 	const header = "SKU,Name,Metal,Stones,Gross Wt (g),Qty,Supplier\n"
 	march, april, want := header, header, ""
@@ -305,6 +306,7 @@ func TestOwnDescriptionNamesTheItem(t *testing.T) {
 }
 
 func TestNumbersOfBoughtGoods(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newStore(t)
 	seller := store{s.m.Trader("North Gems"), s.m, t}
 	s.imports("SKU,Name,Metal,Qty\nWB-1,Band,14K gold,1\n")

@@ -55,6 +55,7 @@ func TestOrderBeforeItsPurchase(t *testing.T) {
 }
 
 func TestRenumberedGoods(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := boughtStock(t)
 	s.order(1, 1)
 	const stones = "SKU,Carat,Color,Supplier,Invoice No\n"
@@ -131,6 +132,7 @@ func TestCorrectedInvoice(t *testing.T) {
 }
 
 func TestChangedCost(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := boughtStock(t)
 	buyer := s.m.Trader("Example Buyer")
 	part := PartOf(s.item("C-1").ID, "2")
@@ -170,6 +172,7 @@ func TestShorthandIsFoundAgain(t *testing.T) {
 }
 
 func TestInvoiceIsRecognized(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := boughtStock(t)
 	for number, want := range map[string]int{"b 2": 0, "B-3": 1} {
 		i := s.plan("SKU,Name,Metal,Gross Wt (g),Qty\nC-1,Chain,Sterling,6.0,25\n")

@@ -104,6 +104,7 @@ func TestCounterSaleKeepsItsNumber(t *testing.T) {
 }
 
 func TestCheckOfARequestCountsWhatIsAnswered(t *testing.T) {
+	suitetest.NeedLong(t)
 	p := newPair(t, "CA")
 	p.shop.typeIn("Example Gems", "K-560", "S", "007")
 	request := p.shop.request("Example Gems")

@@ -26,6 +26,7 @@ import (
 // Each kind of change that a row rests on comes in random order, at one of two computers. Package shoplives adds kills,
 // outages and restored nodes.
 func TestReadModelEqualsAFreshOne(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for seed := range uint64(suitetest.Size(1, 3)) {
 		random, ctx := rand.New(rand.NewPCG(seed, 0)), t.Context()
@@ -118,6 +119,7 @@ func onlyIn(rows, other []string) []string {
 }
 
 func TestSearchFindsWhatStockShows(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	s, seller := m.Trader("Example Shop"), m.Trader("Example Seller")

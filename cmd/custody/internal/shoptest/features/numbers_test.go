@@ -10,10 +10,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 )
 
 func TestAKilledRequestKeepsItsStockNumber(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, step := range []string{"stored", "sent", "settled"} {
 		m, ctx := NewMarket(t), t.Context()
@@ -32,6 +34,7 @@ func TestAKilledRequestKeepsItsStockNumber(t *testing.T) {
 }
 
 func TestAPersonConfirmsTheNumberThatAShipmentGets(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -100,6 +101,7 @@ func TestAdviceNamesCountriesMaterialsAndConditions(t *testing.T) {
 
 // All goods are made up.
 func TestSignerIsToldOfAFindingOnTheSameParcel(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := shoptest.NewMarket(t), t.Context()
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
@@ -112,6 +114,7 @@ func TestSignerIsToldOfAFindingOnTheSameParcel(t *testing.T) {
 }
 
 func TestDeclinedLineIsNamedAndOthersKeepTheirNumbers(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := shoptest.NewMarket(t), t.Context()
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")

@@ -20,6 +20,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -45,6 +46,7 @@ func (b *bench) signedSummary(item ledger.ItemID) *summary.Summary {
 }
 
 func TestInvoiceAndFormsCarryTheMark(t *testing.T) {
+	suitetest.NeedLong(t)
 	b, ctx := newBench(t), t.Context()
 	seller, buyer := &bench{b.market.Trader("Example Exporter"), t, b.market}, &bench{b.market.Trader("North Gems"), t, b.market}
 	parcel := b.buysFromMember(seller, "P", diamond+"count=600 mass=60ct origin=CA")
@@ -66,6 +68,7 @@ func TestInvoiceAndFormsCarryTheMark(t *testing.T) {
 }
 
 func TestReturnedLineIsDeclared(t *testing.T) {
+	suitetest.NeedLong(t)
 	im, ctx := newImporter(t, newBench(t).market, true), t.Context()
 	sold := papers.DeclareRequest{Sale: im.request.Invoice, For: declaration.US, Sign: true}
 	arrived := im.declare(im.request)
@@ -102,6 +105,7 @@ func TestSaleThatWasTakenBackIsDeclared(t *testing.T) {
 }
 
 func TestUndoneSizingIsSigned(t *testing.T) {
+	suitetest.NeedLong(t)
 	b, ctx := newBench(t), t.Context()
 	seller := &bench{b.market.Trader("Example Exporter"), t, b.market}
 	for name, sizing := range map[string]workshop.Sizing{
@@ -129,6 +133,7 @@ func TestUndoneSizingIsSigned(t *testing.T) {
 }
 
 func TestUndoOfSizingForetellsThePapers(t *testing.T) {
+	suitetest.NeedLong(t)
 	b, ctx := newBench(t), t.Context()
 	seller := &bench{b.market.Trader("Example Exporter"), t, b.market}
 	const stone, mounting = diamond + "mass=1ct origin=CA", "gold 18k 4g form=part origin=recycled"

@@ -132,6 +132,7 @@ func TestOpenDeclarationCarriesSummaries(t *testing.T) {
 }
 
 func TestSignedDeclaration(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s := newSignedSample(t)
 	p := s.declared.Proof
@@ -152,6 +153,7 @@ func TestSignedDeclaration(t *testing.T) {
 }
 
 func TestSignedDeclarationOfAnotherRelease(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s := newSignedSample(t)
 	resigned := func() []byte {
@@ -169,6 +171,7 @@ func TestSignedDeclarationOfAnotherRelease(t *testing.T) {
 }
 
 func TestOnlyTheDeclarantSigns(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s, ctx := newSignedSample(t), t.Context()
 	// signAs has the nodes endorse the signer, and hides from Sign what they said.
@@ -200,6 +203,7 @@ func TestOnlyTheDeclarantSigns(t *testing.T) {
 }
 
 func TestNewsBeforeSigningIsNotSignedAway(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	ctx, m := t.Context(), NewMarket(t)
 	seller, shop, first, second := m.Open(m.Dealer()), m.Open(m.Dealer()), m.Open(m.Association(0)), m.Open(m.Association(1))
@@ -242,6 +246,7 @@ func TestLinesOfAnUnsignedArchive(t *testing.T) {
 }
 
 func TestHistoryMustGiveTheSummary(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	s := newSignedSample(t)
 	own := s.shop.Stone("B-1").Item // the shop may read its entries

@@ -347,6 +347,7 @@ func TestRestatementsOfShippedGoods(t *testing.T) {
 }
 
 func TestCorrectionWhileSigningAsShippedIsNotSignedAway(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	im := newImporter(t, NewMarket(t), true)
 	im.SetInPiece(stock.Target{Item: im.stone}, "gold 18k 4g")
@@ -469,6 +470,7 @@ func TestAnswerAfterWorkReachesTheInvoice(t *testing.T) {
 }
 
 func TestAnswerAfterBenchWorkIsAboutTheShippedStone(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	const stone = diamond + "mass=1.2ct"
 	size := func(b *bench) {

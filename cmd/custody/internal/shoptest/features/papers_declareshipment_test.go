@@ -137,6 +137,7 @@ func TestBothSidesDeclareAShipment(t *testing.T) {
 }
 
 func TestPiecesOfALotAreDeclaredAfterItIsDivided(t *testing.T) {
+	suitetest.NeedLong(t)
 	b := newBench(t)
 	lot := b.buy("L", Castings, "form=piece count=30", "gold 18k 120g form=part count=30")
 	b.RecordAnswer(b.Fresh().Supplier.PlanTypedAnswer(t.Context(), origin.TypedAnswer{

@@ -15,6 +15,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // gemWords finds names, and "stone" where it stands for a gem without one.
@@ -50,6 +51,7 @@ func (s store) printedGems(number string) string {
 }
 
 func TestGemNames(t *testing.T) {
+	suitetest.NeedLong(t)
 	s, ctx := newStore(t), t.Context()
 	const list = "SKU,Name,Materials,Qty\n" + // made up
 		"A-1,Ring,14K gold 3 g; 1 moissanite 1 ct; 12 moissanite 0.2 ct,1\n" +

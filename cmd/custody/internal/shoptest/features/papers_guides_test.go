@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // wantOnPapers checks whether each paper of an item has a term.
@@ -44,6 +45,7 @@ func (s store) registersTyped(number string, fields typedgoods.Fields) {
 }
 
 func TestPapersSayThatAWeightIsApproximate(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newStore(t)
 	s.imports("SKU,Name,Metal,Stones,Gross weight (g)\n" + // made up
 		"A-1,Ring,14K,diamonds 1/2 ctw,4\nA-2,Band,14K,diamonds approx. 0.25 ctw,4\n" +
@@ -73,6 +75,7 @@ func TestPapersGiveTheKaratOfAPlating(t *testing.T) {
 }
 
 func TestMisnomersAreNeitherRecordedNorPrinted(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newStore(t)
 	s.imports("SKU,Name,Metal,Stones\nA-1,Green amethyst ring,14K,green amethyst 2 ct\n" + // made up
 		"A-2,Yellow emerald ring,14K,yellow emerald 2 ct\nA-3,14K yellow emerald ring,14K,emerald 2 ct\n")

@@ -14,10 +14,12 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 func TestOriginListSaysWhatCertificatesSay(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Trader("Corner Shop")

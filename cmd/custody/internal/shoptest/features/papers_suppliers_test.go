@@ -23,11 +23,13 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestDeclarationOfAnOpenLedgerHasNoSuppliersID(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t, ledgertest.OnVersion5)
 	supplier, shop := m.Trader("Example Gems"), m.Trader("Corner Shop")

@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 )
 
@@ -110,6 +111,7 @@ func TestCertificateDescribesOnePiece(t *testing.T) {
 }
 
 func TestNameOfAReplacedStoneIsNotPrinted(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	shop := shoptest.NewMarket(t).Trader("Corner Shop")
 	const name = "Dia solitaire ring 1.02ct G SI1"

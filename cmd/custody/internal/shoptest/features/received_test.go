@@ -82,6 +82,7 @@ func (t trade) steal(goods stock.Target) {
 }
 
 func TestDeclarationPublishesNoFormerNameOfItsSupplier(test *testing.T) {
+	suitetest.NeedLong(test)
 	t := newTrade(test)
 	earlier := t.shop.BuyRings("Delta Mining", "E", 1)
 	bt.Must(0, t.shop.Purchases.SetBought(earlier, origin.Bought{Supplier: "Example Gems", Renames: true}))
@@ -140,6 +141,7 @@ func TestPurchaseUndoAndNews(test *testing.T) {
 }
 
 func TestGoodsSoldToAMemberComeOnce(test *testing.T) {
+	suitetest.NeedLong(test)
 	t := newTrade(test)
 	files := t.declare(declaration.Customer, t.seller.Stone("S-1").Item)
 	item := t.take(t.shop, files, transfer.Registered)[0].Item
@@ -175,6 +177,7 @@ func TestParcelComesOnce(test *testing.T) {
 }
 
 func TestRefusals(test *testing.T) {
+	suitetest.NeedLong(test)
 	t := newTrade(test)
 	files := t.declare(declaration.Customer, t.seller.Stone("S-1").Item)
 	var packed bytes.Buffer
@@ -234,6 +237,7 @@ func TestInvoiceLineComesOnceFromTwoLedgers(test *testing.T) {
 }
 
 func TestNewsReachesGoodsThatWereSold(test *testing.T) {
+	suitetest.NeedLong(test)
 	t := newTrade(test)
 	stone := t.seller.Stone("S-1")
 	item := t.take(t.shop, t.declare(declaration.Customer, stone.Item), transfer.Registered)[0].Item
@@ -247,6 +251,7 @@ func TestNewsReachesGoodsThatWereSold(test *testing.T) {
 }
 
 func TestAcceptanceNamesGoodsThatWereOnMemo(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := bt.NewMarket(t)
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")

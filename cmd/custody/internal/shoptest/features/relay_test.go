@@ -400,6 +400,7 @@ func TestLinesThatFitSeveralSalesOrNone(t *testing.T) {
 }
 
 func TestDeclarationDoesNotDoubleStock(t *testing.T) {
+	suitetest.NeedLong(t)
 	p := newPair(t, "CA", "BW")
 	own := p.shop.typeIn("Example Gems", "K-560", "S", "007", "")
 	var archive bytes.Buffer
@@ -416,6 +417,7 @@ func TestDeclarationDoesNotDoubleStock(t *testing.T) {
 
 // Two members of one ledger trade an invoice as non-members would.
 func TestRefusedReplyNamesItsBadNews(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	supplier, shop := &bench{m.Trader("Example Gems"), t, m}, &bench{m.Trader("Corner Shop"), t, m}
@@ -449,6 +451,7 @@ func TestRefusedReplyNamesItsBadNews(t *testing.T) {
 
 // The commands and the shop app advise importing again if HasRecorded is true. A reply registers nothing.
 func TestHalfRecordedReplyIsImportedAgain(t *testing.T) {
+	suitetest.NeedLong(t)
 	p := newPair(t, "CA")
 	ring := p.shop.typeIn("Example Gems", "K-560", "S", "007")[0]
 	reply := p.supplier.reply(p.supplier.open(p.shop.request("Example Gems")).Name)
@@ -470,6 +473,7 @@ func TestHalfRecordedReplyIsImportedAgain(t *testing.T) {
 }
 
 func TestUndoOfAReply(t *testing.T) {
+	suitetest.NeedLong(t)
 	p := newPair(t, "CA")
 	ring := p.shop.typeIn("Example Gems", "K-560", "S", "007")[0]
 	reply := p.supplier.reply(p.supplier.open(p.shop.request("Example Gems")).Name)
@@ -546,6 +550,7 @@ func TestBadNewsOnOtherGoodsOfTheSameNumberWaitsForADecision(t *testing.T) {
 }
 
 func TestMatchOverrulesTheNumbersOfTheRequest(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	p := pair{supplier: alone(t, "Example Gems"), shop: alone(t, "Corner Shop")}
 	p.supplier.sellOutside("Corner Shop", "K-560", p.supplier.enter("P", "form=piece", "gold 14k 2g origin=PE").Item,
@@ -563,6 +568,7 @@ func TestMatchOverrulesTheNumbersOfTheRequest(t *testing.T) {
 }
 
 func TestFewerDeclaredGoodsGiveALotNoOrigin(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	supplier, shop := alone(t, "Example Gems"), alone(t, "Corner Shop")
 	supplier.sellOutside("Corner Shop", "INV-M", supplier.enter("M", diamond+"count=50 mass=5ct origin=RU").Item)
@@ -573,6 +579,7 @@ func TestFewerDeclaredGoodsGiveALotNoOrigin(t *testing.T) {
 }
 
 func TestMembersSeeTheStateOfTheirRequest(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	importer := &bench{m.Trader("Importer"), t, m}
@@ -634,6 +641,7 @@ func TestMergedSuppliersKeepTheirRequests(t *testing.T) {
 }
 
 func TestPieceOfAnotherWeightGetsNoOrigin(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	supplier, shop := alone(t, "Example Gems"), alone(t, "Corner Shop")
 	const stones = diamond + "count=2 mass=0.02ct origin=CA"

@@ -19,6 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 func queue(s *Shop, item ledger.ItemID, count uint32) error {
@@ -43,6 +44,7 @@ func wantWaiting(t *testing.T, s *Shop, want ...retail.SaleClash) {
 }
 
 func TestQueuedSaleIsRecordedOnce(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	for _, step := range []string{"signed", "stored", "sent", "settled"} {
@@ -103,6 +105,7 @@ func TestQueuedSalesOfALot(t *testing.T) {
 }
 
 func TestQueuedSaleNeedsAPerson(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	s := m.Trader("Corner Shop")

@@ -10,6 +10,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -48,6 +49,7 @@ func TestSearchByInvoiceTotalsThatInvoice(t *testing.T) {
 
 // No list of a node has a lot that is used up, but its history has the sales of its parts.
 func TestNewBookFindsTheTradesOfASplitLot(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m, ctx := NewMarket(t), t.Context()
 	supplier, program, buyer := m.Trader("North Gems"), m.Trader("Example Wholesale"), m.Trader("Corner Shop")

@@ -12,6 +12,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 func warnsOfListed(warnings []business.Warning) bool {
@@ -23,6 +24,7 @@ func stopsAtListed(warnings []business.Warning) bool {
 }
 
 func TestHomeRulesWarnOfTrades(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	seller, buyer := m.Trader("Example Gems"), m.Trader("Corner Shop")

@@ -15,6 +15,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -31,6 +32,7 @@ func (b *bench) flagsOf(item ledger.ItemID) string {
 }
 
 func TestRulesKeepTheWarningOfALateCountry(t *testing.T) {
+	suitetest.NeedLong(t)
 	cutter := newBench(t)
 	shop := cutter.join("Corner Shop")
 	cutter.buy("LOT", Castings, unknownLot)
@@ -52,6 +54,7 @@ func TestRulesKeepTheWarningOfALateCountry(t *testing.T) {
 }
 
 func TestScreeningWarningAgreesWithTheVerdict(t *testing.T) {
+	suitetest.NeedLong(t)
 	cutter := newBench(t)
 	shop := cutter.join("Corner Shop")
 	Must(0, shop.Watchlists.SetRules(watchlist.Rules{Name: "us"}))
@@ -90,6 +93,7 @@ func TestRulesWarnOfAllThatACertificateDoes(t *testing.T) {
 
 // A command that divides goods reads no summary of the new goods, so the book has none to compare the news with.
 func TestOriginArrivesForGoodsThatWereJustDivided(t *testing.T) {
+	suitetest.NeedLong(t)
 	cutter := newBench(t)
 	ctx, shop := t.Context(), cutter.join("Corner Shop")
 	cutter.buy("LOT", Castings, unknownLot)

@@ -17,6 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
@@ -76,6 +77,7 @@ func TestDamagedNoteNeverLeavesAnItemClean(t *testing.T) {
 }
 
 func TestContraryAnswerIsKeptUntilItIsFiled(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	places := map[string]func(b *bench, stone stock.Target) ledger.ItemID{
 		"in stock": func(_ *bench, stone stock.Target) ledger.ItemID { return stone.Item },
@@ -110,6 +112,7 @@ func TestContraryAnswerIsKeptUntilItIsFiled(t *testing.T) {
 }
 
 func TestContraryAnswerOnAPartlySoldLot(t *testing.T) {
+	suitetest.NeedLong(t)
 	onOpenAndConfidential(t, func(cutter *bench) {
 		t, shop := cutter.t, cutter.join("Corner Shop")
 		cutter.buy("LOT", Castings, diamond+"count=40 mass=60ct origin=BW")
@@ -159,6 +162,7 @@ func TestContraryAnswerThatNamesALotReachesWhatWasMadeOfIt(t *testing.T) {
 }
 
 func TestInvoiceAnswerDisputesAllGoodsOfTheInvoice(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, country := range []string{"RU", "LS"} { // sanctions rules list only the first
 		t.Run(country, func(t *testing.T) { disputeWholeInvoice(newBench(t), country) })
@@ -220,6 +224,7 @@ func TestContraryAnswerWithoutItsCountry(t *testing.T) {
 }
 
 func TestCorrectedWorkbookIsRecorded(t *testing.T) {
+	suitetest.NeedLong(t)
 	onOpenAndConfidential(t, func(cutter *bench) {
 		t, shop := cutter.t, cutter.join("Corner Shop")
 		cutter.buy("LOT", Castings, diamond+"count=40 mass=60ct")
@@ -238,6 +243,7 @@ func TestCorrectedWorkbookIsRecorded(t *testing.T) {
 }
 
 func TestReplyReportsAContraryAnswer(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	supplier, shop := alone(t, "Example Gems"), alone(t, "Corner Shop")
 	stone := supplier.buy("D-1", Castings, botswanaStone).Item

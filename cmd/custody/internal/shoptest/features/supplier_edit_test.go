@@ -17,6 +17,7 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -34,6 +35,7 @@ func warnsOfEarlierAnswer(s *Shop, items []ledger.ItemID, edit origin.Bought) bo
 }
 
 func TestRequestsAndAnswersFollowOnlyARenamedSupplier(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := newShop(t)
 	const other = "Example Gems"
 	rings := s.BuyRings(Castings, "R", 2)
@@ -151,6 +153,7 @@ func stoneFrom(supplier string) string {
 }
 
 func TestAnswerOutlastsAListThatCorrectsItsSupplier(t *testing.T) {
+	suitetest.NeedLong(t)
 	for name, follows := range map[string]bool{"Beta Gmes": true, "Beta Gems Ltd": true, "Wrong Gems": false, "Beta": false} {
 		t.Run(name, func(t *testing.T) {
 			s := newStore(t)

@@ -75,6 +75,7 @@ func onOpenAndConfidential(t *testing.T, run func(*bench)) {
 }
 
 func TestLateOrigin(t *testing.T) {
+	suitetest.NeedLong(t)
 	onOpenAndConfidential(t, func(maker *bench) {
 		t := maker.t
 		dealsInGems, wholesaler, shop := maker.join("Example Gems"), maker.join("Example Wholesale"), maker.join("Corner Shop")
@@ -127,6 +128,7 @@ func (b *bench) sellPart(to *bench, number, count string) ledger.ItemID {
 }
 
 func TestLateBadNewsListsCustomersToCall(t *testing.T) {
+	suitetest.NeedLong(t)
 	onOpenAndConfidential(t, func(cutter *bench) {
 		t, shop := cutter.t, cutter.join("Corner Shop")
 		cutter.buy("LOT", Castings, unknownLot)
@@ -161,6 +163,7 @@ func TestAnswerOnSoldGoodsIsUndone(t *testing.T) {
 }
 
 func TestAnswerOnSomeOfALotSaysNothingOfWhatWasSold(t *testing.T) {
+	suitetest.NeedLong(t)
 	cutter := newBench(t)
 	shop := cutter.join("Corner Shop")
 	cutter.buy("LOT", Castings, unknownLot)
@@ -198,6 +201,7 @@ func TestSortingWarnsOfALostAnswer(t *testing.T) {
 }
 
 func TestWorkbookCoversGoodsSoldSinceTheRequest(t *testing.T) {
+	suitetest.NeedLong(t)
 	maker := newBench(t)
 	shop := maker.join("Corner Shop")
 	maker.buy("LOT", Castings, unknownLot)
@@ -225,6 +229,7 @@ func TestAskAboutALotThatIsAllSold(t *testing.T) {
 }
 
 func TestRequestHidesWhatWasMadeOfThePurchases(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for name, withSold := range map[string]bool{"stock": false, "with sold goods": true} {
 		t.Run(name, func(t *testing.T) {

@@ -97,6 +97,7 @@ func TestOwnLateAnswerIsNoStrangers(t *testing.T) {
 }
 
 func TestAssociationsFindAndDismissLateNews(t *testing.T) {
+	suitetest.NeedLong(t)
 	cutter := newBench(t)
 	ctx, shop, first, second := t.Context(), cutter.join("Corner Shop"), cutter.association(0), cutter.association(1)
 	lot := cutter.buy("LOT", Castings, unknownLot).Item

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // The made-up exports below have DAY for today.
@@ -58,6 +59,7 @@ func shelfText(s *Shop) (text string) {
 }
 
 func TestOrdersImportedTwiceCountOnce(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	m := NewMarket(t)
 	s := m.Trader("Corner Shop")

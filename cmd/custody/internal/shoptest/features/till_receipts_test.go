@@ -85,6 +85,7 @@ func wantQuestion(t *testing.T, o *till.Orders, code fault.Code, lines int) {
 }
 
 func TestOneTillLeavesTheOthersSalesAlone(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := tillShop(t)
 	s.wantLines(frontSale, "C sold")
 	o := s.wantLines(strings.Replace(backSale, ",C,", ",A,", 1), "A sold")
@@ -128,6 +129,7 @@ func (s shop) importUnmarked(lines, want string) {
 }
 
 func TestReceiptsThatAnEarlierReleaseImported(t *testing.T) {
+	suitetest.NeedLong(t)
 	s := tillShop(t)
 	number := func(n, lines string) string { return strings.ReplaceAll(lines, "1,2020", n+",2020") }
 

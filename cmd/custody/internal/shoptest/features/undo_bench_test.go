@@ -71,6 +71,7 @@ func (b *bench) isCorrected(stock string) bool {
 }
 
 func TestKaratIsLoweredAfterSizing(t *testing.T) {
+	suitetest.NeedLong(t)
 	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context() // on which only the book has the fix
 	b.enter("R", "form=piece", shank, "gold 18k 1g")
 	b.resize("R", workshop.Sizing{Less: mass("0.2g"), Metal: "1"})
@@ -198,6 +199,7 @@ func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 }
 
 func TestSizingIsUndone(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Run("on the record", func(t *testing.T) { testSizingIsUndone(t, newBench(t), false) })
 	t.Run("in the book", func(t *testing.T) { testSizingIsUndone(t, newBench(t, ledgertest.OnVersion4), true) })
 }
@@ -328,6 +330,7 @@ func TestWithdrawnAnswerTakesItsCopies(t *testing.T) {
 }
 
 func TestFixNamesTheHolder(t *testing.T) {
+	suitetest.NeedLong(t)
 	b := newBench(t, ledgertest.Confidential) // on rules version 4, only the book has such a fix
 	b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Less: mass("0.2g"), Metal: "1"})
@@ -347,6 +350,7 @@ func TestFixNamesTheHolder(t *testing.T) {
 }
 
 func TestLoweredKaratFollowsGoodsThatAreOut(t *testing.T) {
+	suitetest.NeedLong(t)
 	b := newBench(t, ledgertest.Confidential) // on rules version 4, only the book has such a fix
 	ring := b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Mass: mass("3.8g")})

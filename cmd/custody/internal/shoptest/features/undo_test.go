@@ -139,6 +139,7 @@ func TestImportOfHundredsKeepsGoodsWithAPast(t *testing.T) {
 }
 
 func TestSaleIsVoidedAsFarAsTheRulesAllow(t *testing.T) {
+	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, name := range []string{"in time", "late", "old rules", "taken back"} {
 		t.Run(name, func(t *testing.T) {

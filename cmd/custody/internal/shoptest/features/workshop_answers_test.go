@@ -11,10 +11,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 func TestMeltKeepsEveryAnswer(t *testing.T) {
+	suitetest.NeedLong(t)
 	b := newBench(t)
 	answer := func(supplier string, reply inquiry.Reply) { b.RecordAnswer(b.planAnswer(supplier, reply)) }
 	melt := func(number, weight string, with workshop.Supplies) ledger.ItemID {

@@ -128,6 +128,7 @@ func (b *bench) run(count uint32, first string, picks ...string) (*planning.Plan
 }
 
 func TestReplaceStoneOfALine(t *testing.T) {
+	suitetest.NeedLong(t)
 	b := newBench(t)
 	b.enter("R", "form=piece", shank, melee)
 	b.do(b.replace("R", workshop.Kept, "MEL"))
@@ -230,6 +231,7 @@ func TestSizeMeltAndRefine(t *testing.T) {
 }
 
 func TestCutAndSellLengths(t *testing.T) {
+	suitetest.NeedLong(t)
 	b := newBench(t)
 	ctx := t.Context()
 	const chain = "gold 14k 200g origin=recycled"

@@ -113,6 +113,7 @@ func (b *bench) repairNewsOnPapers(piece ledger.ItemID) string {
 }
 
 func TestPapersOfARepairedPieceNameTheListedCountryOfItsNewStone(t *testing.T) {
+	suitetest.NeedLong(t)
 	for country, want := range map[string]string{"RU": "[RU] true true", "CA": "[] false false"} {
 		t.Run(country, func(t *testing.T) {
 			b := newBench(t)

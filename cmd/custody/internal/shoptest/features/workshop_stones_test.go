@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -103,6 +104,7 @@ func TestLinksBetweenAParcelAndItsStones(t *testing.T) {
 }
 
 func TestCostAndInvoiceFollowWorkedStones(t *testing.T) {
+	suitetest.NeedLong(t)
 	d, _ := newGemDealers(t)
 	d.workOnParcel()
 	for number, want := range map[string]string{
@@ -169,6 +171,7 @@ func TestBuyerFindsAStoneByItsSellersReport(t *testing.T) {
 
 // The seller's notice must not depend on what the buyer has done with the stone, or it would give that away.
 func TestSellerLearnsOfAStopOnGoodsSoldToAMember(t *testing.T) {
+	suitetest.NeedLong(t)
 	seller, buyer := newGemDealers(t)
 	for i, next := range []func(stock.Target){
 		func(stock.Target) {},

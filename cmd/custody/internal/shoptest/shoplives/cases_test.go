@@ -16,6 +16,7 @@ func newCase(t *testing.T) *computer {
 }
 
 func TestLostSaleOfGoodsThatAreImportedAgain(t *testing.T) {
+	suitetest.NeedLong(t)
 	c := newCase(t)
 	c.importList()
 	c.sell()

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 var update = flag.Bool("update", false, "rewrite docs/reference/codes.md and glossary.txt")
@@ -37,6 +39,7 @@ func declaredCodes(t *testing.T) []string {
 }
 
 func TestCodeReference(t *testing.T) {
+	suitetest.NeedLong(t)
 	const path = "../../../../../docs/reference/codes.md"
 	page, err := os.ReadFile(path)
 	if err != nil {

@@ -5,9 +5,11 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 func TestMessageMissingOutlastsAcceptance(t *testing.T) {
+	suitetest.NeedLong(t)
 	m := shoptest.NewMarket(t)
 	seller, buyer := m.Trader("North Gems"), m.Trader("Corner Shop")
 	lines := m.Stones(seller, 2, "10 USD")
