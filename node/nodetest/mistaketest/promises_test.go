@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 var withMistakes = flag.Bool("mistakes", false, "break one promise after another, and run the test that guards it")
@@ -135,6 +137,7 @@ var promises = []promise{
 // TestPromises tests the tests: each must fail when its promise is broken. Without -mistakes
 // it only checks that the test is there and that the mistake fits the code.
 func TestPromises(t *testing.T) {
+	suitetest.NeedLong(t)
 	root := Root(t)
 	for _, p := range promises {
 		t.Run(p.name, func(t *testing.T) {

@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // TestTradeReachesEverything: a made-up trade brings about every state that a store
 // keeps, or what compares stores would look at nothing.
 func TestTradeReachesEverything(t *testing.T) {
+	suitetest.NeedLong(t)
 	trade := NewTrade(Pseudorandom(1))
 	stood, refused := map[reflect.Type]int{}, map[ledger.Reason]int{}
 	for range 3000 {
