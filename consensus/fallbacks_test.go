@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -15,6 +16,8 @@ func TestAddressesAreTriedInTurn(t *testing.T) {
 	n := newNetwork(t, "a", "b", "c")
 	target, other := n.listen("b", nil).Addr().String(), n.listen("c", nil).Addr().String()
 	var tried []string
+	var triedMu sync.Mutex
+	var firstDeadline time.Time
 	var hasHearsay atomic.Bool
 	hasHearsay.Store(true)
 	client := n.listen("a", func(c *PeersConfig) {
@@ -26,7 +29,11 @@ func TestAddressesAreTriedInTurn(t *testing.T) {
 			return nil
 		}
 		c.dial = func(ctx context.Context, network, address string) (net.Conn, error) {
-			if tried = append(tried, address); address == "swallows" {
+			triedMu.Lock()
+			tried = append(tried, address)
+			triedMu.Unlock()
+			if address == "swallows" {
+				firstDeadline, _ = ctx.Deadline()
 				<-ctx.Done()
 				return nil, ctx.Err()
 			}
@@ -40,6 +47,9 @@ func TestAddressesAreTriedInTurn(t *testing.T) {
 		t.Fatalf("tried %q: %v", tried, err)
 	}
 	defer conn.Close()
+	if deadline, _ := ctx.Deadline(); !firstDeadline.Equal(deadline) {
+		t.Errorf("the other addresses took %v from the first", deadline.Sub(firstDeadline))
+	}
 
 	client.CloseDetours()
 	if _, err := conn.Write([]byte{0}); err != nil {

@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/tls"
@@ -253,7 +252,10 @@ func (p *Peers) addresses(node string) ([]string, error) {
 	return append([]string{first}, p.config.Fallbacks(node)...), nil
 }
 
-// dial connects to the first address at which the node answers. The error is that of the first address.
+// dial connects to a node at one of its addresses. The error is that of the first address.
+//
+// The addresses are tried in order. An attempt starts when the previous one has failed, or has had half of the time
+// that was left. No attempt is cut short, so addresses that other nodes have named take no time from the first one.
 func (p *Peers) dial(ctx context.Context, node, protocol string, addressesOf func(node string) ([]string, error)) (*tls.Conn, error) {
 	pinned, ok := p.pins.keyOf(node)
 	if !ok {
@@ -263,27 +265,41 @@ func (p *Peers) dial(ctx context.Context, node, protocol string, addressesOf fun
 	if err != nil {
 		return nil, fmt.Errorf("consensus: address of node %s: %w", node, err)
 	}
-	var firstErr error
+	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
+	deadline, _ := ctx.Deadline()
+	connected := make(chan *tls.Conn, 1) // has the first connection that is made
+	errs := make([]error, len(addresses))
+	var attempts sync.WaitGroup
 	for i, address := range addresses {
-		attempt, cancel := shareOfTime(ctx, len(addresses)-i)
-		conn, err := p.dialAt(attempt, address, node, protocol, pinned)
-		cancel()
-		if err == nil {
-			return conn, nil
+		ended := make(chan struct{})
+		attempts.Go(func() {
+			defer close(ended)
+			var conn *tls.Conn
+			if conn, errs[i] = p.dialAt(ctx, address, node, protocol, pinned); errs[i] != nil {
+				return
+			}
+			select {
+			case connected <- conn:
+				cancel()
+			default:
+				conn.NetConn().Close()
+			}
+		})
+		select {
+		case <-ended:
+		case <-ctx.Done():
+		case <-time.After(time.Until(deadline) / 2):
 		}
-		firstErr = cmp.Or(firstErr, err)
+		if ctx.Err() != nil {
+			break
+		}
 	}
-	return nil, firstErr
-}
-
-// shareOfTime gives one of several attempts an equal share of the time that is left, so that an address that
-// swallows packets leaves time for the others.
-func shareOfTime(ctx context.Context, attemptsLeft int) (context.Context, context.CancelFunc) {
-	left := handshakeTimeout
-	if deadline, ok := ctx.Deadline(); ok {
-		left = time.Until(deadline)
+	attempts.Wait()
+	cancel()
+	if len(connected) == 0 {
+		return nil, errs[0]
 	}
-	return context.WithTimeout(ctx, left/time.Duration(attemptsLeft))
+	return <-connected, nil
 }
 
 func (p *Peers) dialAt(ctx context.Context, address, node, protocol string, pinned KeyHash) (*tls.Conn, error) {

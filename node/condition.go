@@ -24,7 +24,10 @@ type condition struct {
 // describe adds to a status why the node does not serve, if it does not.
 func (n *Node) describe(status *custodyv1.GetStatusResponse) {
 	status.NotReady = n.NotReady()
-	status.Settings = &custodyv1.NodeSettings{WaitForAllPeers: n.config.WaitForAllPeers}
+	status.Settings = &custodyv1.NodeSettings{WaitForAllPeers: true} // programs of release 0.9.0 read this before a restart
+	if cosigner := n.cosigner.Load(); cosigner != nil {
+		status.Peers = cosigner.PeerState()
+	}
 	replica, waitsFor := n.Replica(), n.waitsFor()
 	switch {
 	case n.condition.forked.Load():

@@ -39,15 +39,14 @@ func (n *Node) startCosigner(identity *identity.Identity, file []byte, folder da
 	n.evidence = kept
 	n.registry.MustRegister(kept.Metric())
 	cosigner, err := cosign.New(cosign.Config{
-		Node: n.server.Node, LedgerID: n.id, Genesis: n.genesis, GenesisFile: file,
+		Node: n.server.Node, Server: n.server.String(), LedgerID: n.id, Genesis: n.genesis, GenesisFile: file,
 		Keys: identity.Keys(), Ledger: ownLedger{n}, Peers: cosignCalls{n.peers.calls, ownLedger{n}}, Snapshot: n.store.Snapshot, Members: n.roster,
 		IsSetAside: func(node string) bool { return n.roster.AsideUntil(node, n.options.Clock()) > 0 },
 		Lists:      n.advisories.Payloads, SignLists: n.peers.calls.SignAdvisories,
 		Summarize: summaries.New(n.genesis, n.advisories).Payloads, SignSummaries: n.peers.calls.SignSummaries,
 		Endorse: new(access.Cache).Endorse, SignEndorsement: n.peers.calls.SignEndorsement,
-		Rejoining:       folder.Origin == datadir.OriginRejoined && !folder.Joined,
-		WaitForAllPeers: n.config.WaitForAllPeers,
-		Witnesses:       witnesses, WitnessWait: n.config.WitnessWait, Keep: kept.Keep, Stop: n.stopProcess, NoteFork: n.rememberStop,
+		Rejoining: folder.Origin == datadir.OriginRejoined && !folder.Joined,
+		Witnesses: witnesses, WitnessWait: n.config.WitnessWait, Keep: kept.Keep, Stop: n.stopProcess, NoteFork: n.rememberStop,
 		Clock: n.options.Clock, Logger: n.logger, Metrics: n.registry,
 	})
 	n.cosigner.Store(cosigner)
@@ -118,6 +117,15 @@ func (l ownLedger) SignHead(size uint64, root merkle.Hash, now uint64) (at uint6
 		return 0, err
 	}
 	return at, l.node.folder.Check() // a node must not sign a head that a restart would not remember
+}
+
+func (l ownLedger) SignerState() ([]byte, error) { return l.node.store.SignerState() }
+
+func (l ownLedger) SaveSignerState(state []byte) error {
+	if err := l.node.store.SaveSignerState(state); err != nil {
+		return err
+	}
+	return l.node.folder.Check()
 }
 
 func (l ownLedger) WaitSize(ctx context.Context, size uint64) error {
@@ -208,9 +216,9 @@ func (c cosignCalls) Cosign(ctx context.Context, node string, note []byte) (*cus
 	return c.Client.Cosign(ctx, node, note, r.Applied())
 }
 
-func (c cosignCalls) PrepareCosign(ctx context.Context, node string, size uint64) {
+func (c cosignCalls) PrepareCosign(ctx context.Context, node string, size uint64, root merkle.Hash) {
 	if r := c.own.node.Replica(); r != nil {
-		c.Client.PrepareCosign(ctx, node, size, r.Applied())
+		c.Client.PrepareCosign(ctx, node, size, root, r.Applied())
 	}
 }
 

@@ -51,10 +51,6 @@ type Options struct {
 	ProcessMetrics bool
 	// DroppedLogLines, if set, returns for the metrics how many of the Logger's lines were lost.
 	DroppedLogLines func() uint64
-	// RecallPatience is how long a start without Config.WaitForAllPeers waits for enough of the
-	// other nodes to say what this one has signed; default RecallPatienceDefault. After that
-	// the node runs and votes, and signs no heads until they have.
-	RecallPatience time.Duration
 	// ForkNotice is how long a node that has seen a fork still answers its peers; default ForkNoticeDefault.
 	ForkNotice time.Duration
 	// Private replaces all ports and sockets of a ledger's only node. Whoever it accepts is the operator.
@@ -65,9 +61,6 @@ type Options struct {
 	// in advance. Tests that start many nodes lower it.
 	LogFileBytes int
 }
-
-// RecallPatienceDefault is the default of Options.RecallPatience.
-const RecallPatienceDefault = 5 * time.Second
 
 // ErrFatal is wrapped by errors after which the process must end at once,
 // because a write may hang, the disk may lie or the data folder is gone. What
@@ -188,7 +181,7 @@ type peerServices struct {
 type Addresses struct{ Peer, Client, HTTP, Metrics, Public, Pprof string }
 
 // Start starts a node on its data folder. It returns when the node listens,
-// before a leader is known, but by default only after every peer has answered. A program
+// before a leader is known, but only after the peers that it needs have answered. A program
 // that runs several nodes of one ledger must therefore start them concurrently.
 // The errors say what to do. After one that wraps
 // ErrFatal the process must end: something may still hang in it.
@@ -223,9 +216,6 @@ func (o Options) withDefaults() Options {
 	}
 	if o.Clock == nil {
 		o.Clock = time.Now
-	}
-	if o.RecallPatience == 0 {
-		o.RecallPatience = RecallPatienceDefault
 	}
 	if o.ForkNotice == 0 {
 		o.ForkNotice = ForkNoticeDefault

@@ -21,10 +21,6 @@ const waitingReminder = time.Minute
 
 // recall asks the others, before raft starts, what this node has signed. It gives up when stop ends.
 func (n *Node) recall(stop context.Context) error {
-	patience := n.options.RecallPatience
-	if n.store.Position().IsZero() {
-		patience = 0 // it has followed no cluster: there is nothing that it could have forgotten
-	}
 	ctx, cancel := context.WithCancelCause(n.ctx)
 	var attending sync.WaitGroup
 	defer attending.Wait()
@@ -41,7 +37,7 @@ func (n *Node) recall(stop context.Context) error {
 	if earlier != nil {
 		cosigner.StopSigning(earlier)
 	}
-	switch err := cmp.Or(cosigner.Recall(ctx, patience), earlier); {
+	switch err := cmp.Or(cosigner.Recall(ctx), earlier); {
 	case errors.Is(err, cosign.ErrRolledBack):
 		n.rememberStop(err)
 		return err
@@ -68,14 +64,20 @@ func waitingReason(missing []string) string {
 		"if a peer stays away, `custodyd stop-waiting` ends the wait"
 }
 
-// stopWaiting ends the start's wait for one peer, and reports whether the start was waiting for that peer.
+// stopWaiting ends the wait of the start or of the signing for one peer, and reports whether there was such a wait.
 func (n *Node) stopWaiting(peer string) bool {
 	cosigner := n.cosigner.Load()
-	if cosigner == nil || !cosigner.StopWaiting(peer) {
+	if cosigner == nil {
 		return false
 	}
-	n.logger.Warn("the operator has ended the wait for a peer, for this start only", "peer", peer)
-	return true
+	ended, err := cosigner.StopWaiting(peer)
+	if err != nil {
+		n.stopProcess(err) // the store has failed
+	}
+	if ended {
+		n.logger.Warn("the operator has ended the wait for a peer", "peer", peer)
+	}
+	return ended
 }
 
 // attendWait runs until ctx ends, while the start may be waiting for peers. It tells the operator whom the node waits

@@ -11,15 +11,16 @@ import (
 
 // Kinds of alarms.
 const (
-	AlarmHeadDiffers = "head_differs" // another node signed a head that this node's ledger does not have
-	AlarmHeadBlocks  = "head_blocks"  // this node cosigns nothing, because its ledger lacks another node's head
-	AlarmConvicted   = "convicted"    // an evidence file convicts a node
-	AlarmClock       = "clock"        // this node's clock, or another's, is off
-	AlarmLate        = "final_late"   // something new waits for a final checkpoint
-	AlarmRecall      = "recall"       // this node does not know yet what it once signed
-	AlarmNotSigning  = "not_signing"  // this node holds no key in force
-	AlarmEvidence    = "evidence"     // an evidence file could not be kept
-	AlarmWitness     = "witness"      // the last final checkpoint lacks the line of a configured witness
+	AlarmHeadDiffers  = "head_differs"  // another node signed a head that this node's ledger does not have
+	AlarmHeadBlocks   = "head_blocks"   // this node cosigns nothing, because its ledger lacks another node's head
+	AlarmConvicted    = "convicted"     // an evidence file convicts a node
+	AlarmClock        = "clock"         // this node's clock, or another's, is off
+	AlarmLate         = "final_late"    // something new waits for a final checkpoint
+	AlarmRecall       = "recall"        // this node does not know yet what it once signed
+	AlarmNotSigning   = "not_signing"   // this node holds no key in force
+	AlarmHolderSilent = "holder_silent" // this node cosigns nothing, because the holders of its tickets do not answer
+	AlarmEvidence     = "evidence"      // an evidence file could not be kept
+	AlarmWitness      = "witness"       // the last final checkpoint lacks the line of a configured witness
 )
 
 // alarmsMax bounds the alarms that stand at a time. There are a few a node; a
@@ -39,7 +40,7 @@ type alarms struct {
 type alarmKey struct{ kind, subject string }
 
 func newAlarms(gauge *prometheus.GaugeVec, logger *slog.Logger) *alarms {
-	for _, kind := range []string{AlarmHeadDiffers, AlarmHeadBlocks, AlarmConvicted, AlarmClock, AlarmLate, AlarmRecall, AlarmNotSigning, AlarmEvidence, AlarmWitness} {
+	for _, kind := range []string{AlarmHeadDiffers, AlarmHeadBlocks, AlarmConvicted, AlarmClock, AlarmLate, AlarmRecall, AlarmNotSigning, AlarmHolderSilent, AlarmEvidence, AlarmWitness} {
 		gauge.WithLabelValues(kind).Set(0)
 	}
 	return &alarms{gauge: gauge, logger: logger, raised: map[alarmKey]string{}}

@@ -3,6 +3,7 @@ package cosign
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
@@ -25,26 +26,31 @@ func (s *Cosigner) Cosign(ctx context.Context, caller string, raw []byte) *custo
 	return response
 }
 
-// PrepareCosign stores this node's own head of a size that the leader is about to ask for, so that both nodes write
-// to disk at the same time. It signs nothing, and does nothing where Cosign would refuse or wait.
-func (s *Cosigner) PrepareCosign(caller string, size uint64) {
+// PrepareCosign stores a head that the leader is about to ask for, so that both nodes write to disk at the same time.
+// It signs nothing, and does nothing where Cosign would refuse or wait.
+func (s *Cosigner) PrepareCosign(caller string, size uint64, root merkle.Hash) {
+	if s.noteHeard(caller) != nil {
+		return
+	}
 	if applied, _ := s.ledger.Head(); s.ledger.Live() != nil || s.ledger.Leader() != caller || size > applied || size <= s.finalSize() {
 		return
 	}
 	if _, err := s.signers(); err != nil || s.mayRecall(size) != nil {
 		return
 	}
-	root, err := s.ledger.RootAt(size)
-	if err != nil {
+	if own, err := s.ledger.RootAt(size); err != nil || own != root {
 		return
 	}
 	s.signing.Lock()
 	defer s.signing.Unlock()
-	_ = s.record(size, root) // Cosign tries again
+	_ = s.record(size, root, toShow) // Cosign tries again
 }
 
 // answer returns this node's signatures under the leader's head, or one of the refusals of Cosign.
 func (s *Cosigner) answer(ctx context.Context, caller string, raw []byte) (lines []checkpoint.Signature, refusal string, err error) {
+	if err := s.noteHeard(caller); err != nil {
+		return nil, NotSigning, err
+	}
 	if err := s.ledger.Live(); err != nil {
 		return nil, CatchingUp, err
 	}
@@ -88,7 +94,7 @@ func (s *Cosigner) answer(ctx context.Context, caller string, raw []byte) (lines
 	}
 	stored, err := s.show(ctx, asked.Size, root, line)
 	if err == nil {
-		lines, err = s.cosign(ctx, stored, caller)
+		lines, err = s.cosign(ctx, stored, caller, slices.Values([]string{caller}))
 	}
 	switch {
 	case errors.Is(err, errHeadOld):

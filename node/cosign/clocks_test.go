@@ -43,7 +43,7 @@ func TestWrongClockDatesNoSignature(t *testing.T) {
 	for name, story := range map[string]func(t *testing.T, w *world, n *testNode){
 		"ahead from the start": func(t *testing.T, w *world, n *testNode) {
 			wrongBy := n.skew(year)
-			must(t, n.cosigner.Recall(t.Context(), 0))
+			must(t, n.cosigner.Recall(t.Context()))
 			wantDatedNow(t, w, n)
 			wrongBy.Store(0)
 			pass(time.Minute)
@@ -51,7 +51,7 @@ func TestWrongClockDatesNoSignature(t *testing.T) {
 		},
 		"a jump between two comparisons": func(t *testing.T, w *world, n *testNode) {
 			wrongBy := n.skew(0)
-			must(t, n.cosigner.Recall(t.Context(), 0))
+			must(t, n.cosigner.Recall(t.Context()))
 			wrongBy.Store(int64(year))
 			wantDatedNow(t, w, n)
 		},
@@ -62,6 +62,7 @@ func TestWrongClockDatesNoSignature(t *testing.T) {
 			pass(time.Hour)
 			wrongBy.Store(int64(year))
 			w.cutOff(n, false)
+			pass(repeatPeriod)
 			wantDatedNow(t, w, n)
 		},
 		"one peer is behind": func(t *testing.T, w *world, n *testNode) {
@@ -152,7 +153,7 @@ func TestSilenceHoldsBackTheDate(t *testing.T) {
 		members := &changingMembers{}
 		members.Store(&rules.PolicyState{InForce: w.genesis.Policy()})
 		n.start(Config{Members: members})
-		must(t, n.cosigner.Recall(t.Context(), 0))
+		must(t, n.cosigner.Recall(t.Context()))
 		answered := time.Now()
 		wantDate := func(when string, want time.Time) {
 			t.Helper()
@@ -179,7 +180,7 @@ func TestWokenNodeHearsOfItsCopyBeforeItSigns(t *testing.T) {
 		w := newWorld(t, 4, 3) // these quorums need no comparison of heads
 		defer w.close()
 		frozen := w.nodes[0]
-		must(t, frozen.cosigner.Recall(t.Context(), 0))
+		must(t, frozen.cosigner.Recall(t.Context()))
 		pass(5 * time.Minute)
 		w.grow(w.nodes[1:]...)
 		w.nodes[1].cosigner.notes.remember(frozen.id, parsed(asking(w, frozen.id, 2, rootAt(t, w.nodes[1], 2))))

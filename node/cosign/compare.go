@@ -9,7 +9,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // aheadAlarmAfter is how long a head that is larger than this node's ledger may block signing before there is an
@@ -41,7 +40,7 @@ func (s *Cosigner) awaitHeads(ctx context.Context) error {
 		largest = max(largest, head.size)
 	}
 	if size, _ := s.ledger.Head(); size < largest {
-		applying, cancel := context.WithTimeout(ctx, compareTimeout)
+		applying, cancel := context.WithTimeout(ctx, applyTimeout)
 		defer cancel()
 		_ = s.ledger.WaitSize(applying, largest) // requireHeads finds what is still missing
 	}
@@ -89,57 +88,6 @@ func sharedNodesMin(a, b ledger.Policy) int {
 		}
 	}
 	return int(a.Quorum) + int(b.Quorum) - all
-}
-
-// askInTime asks nodes side by side, and returns when each has answered, failed, or missed compareTimeout. A node that
-// is late or set aside is asked, but not awaited. The questions outlive ctx, so that a caller that hangs up can make
-// no node look unreachable. The error is that of ctx, or says that the Cosigner is closed.
-func (s *Cosigner) askInTime(ctx context.Context, nodes []string, ask func(ctx context.Context, node string)) error {
-	var awaited []chan struct{}
-	for _, node := range nodes {
-		done := make(chan struct{})
-		if !s.heads.of(node).isLate && !s.config.IsSetAside(node) {
-			awaited = append(awaited, done)
-		}
-		s.spawn(func() {
-			defer close(done)
-			asking, cancel := context.WithTimeout(s.ctx, compareTimeout)
-			defer cancel()
-			began := time.Now()
-			ask(asking, node)
-			if time.Since(began) >= compareTimeout || asking.Err() != nil {
-				s.heads.setLate(node, true)
-			}
-		})
-	}
-	for _, done := range awaited {
-		select {
-		case <-done:
-		case <-s.ctx.Done():
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-	return s.ctx.Err()
-}
-
-func (s *Cosigner) askHeadOnly(ctx context.Context, node string) {
-	_, _ = s.exchangeHeads(ctx, node, &custodyv1.HeadsRequest{HeadOnly: true}) // a silent node's last head still counts
-}
-
-// exchangeHeads sends a request with this node's head to a peer, and notes the head in the answer.
-func (s *Cosigner) exchangeHeads(ctx context.Context, node string, request *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error) {
-	before, began := s.heads.of(node), time.Now()
-	request.Head = s.heads.own()
-	response, err := s.peers.Heads(ctx, node, request)
-	if err != nil {
-		return nil, err
-	}
-	s.heads.noteAnswer(node, s.heads.read(response.Head), before)
-	if time.Since(began) < compareTimeout {
-		s.heads.setLate(node, false)
-	}
-	return response, nil
 }
 
 // headsThatCount returns the last head that was heard from each other member, or no head where that one is ignored.

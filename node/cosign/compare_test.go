@@ -26,7 +26,9 @@ func inSplitWorld(t *testing.T, test func(t *testing.T, w *world, a, b *testNode
 		a, b := w.nodes[1], w.nodes[2]
 		b.forked = 1
 		for _, n := range w.nodes {
-			must(t, n.cosigner.Recall(t.Context(), 0))
+			must(t, n.cosigner.Recall(t.Context()))
+			_, err := n.cosigner.signAlone(n.Head()) // the first signature after a start has checks of its own
+			must(t, err)
 		}
 		w.grow(w.nodes...)
 		test(t, w, a, b)
@@ -66,11 +68,11 @@ func (w *world) onHeads(intercept func(ctx context.Context, from, to string, del
 // boasts makes a node answer with a head that no ledger has.
 func (w *world) boasts(liar string, cluster uint32) {
 	w.onHeads(func(_ context.Context, _, to string, deliver deliverHeads) (*custodyv1.HeadsResponse, error) {
-		response := deliver()
+		response, err := deliver()
 		if to == liar {
 			response.Head = &custodyv1.ShownHead{Cluster: cluster, Size: 1e12, Root: make([]byte, merkle.HashSize)}
 		}
-		return response, nil
+		return response, err
 	})
 }
 
@@ -86,7 +88,7 @@ func TestSecondHistoryGetsNoCosignature(t *testing.T) {
 		policy := w.genesis.Policy()
 		own, _ := policy.Node(b.id)
 		refused := b.cosigner.Cosign(t.Context(), "node-0", asking(w, "node-0", 2, merkle.Hash{1}))
-		for _, raw := range [][]byte{b.cosigner.OwnNote(), b.cosigner.Heads("node-0", nil).Own, refused.Own} {
+		for _, raw := range [][]byte{b.cosigner.OwnNote(), b.heads("node-0").Own, refused.Own} {
 			if _, err := policy.CosignerKey(own).Verify(parsed(raw)); !errors.Is(err, checkpoint.ErrUnsigned) {
 				t.Errorf("%v:\n%s", err, raw)
 			}
@@ -115,13 +117,13 @@ func TestLeaderComparesToo(t *testing.T) {
 func TestDelayedAnswerHidesNoNewerHead(t *testing.T) {
 	inSplitWorld(t, func(t *testing.T, w *world, a, b *testNode) {
 		w.onHeads(func(_ context.Context, from, _ string, deliver deliverHeads) (*custodyv1.HeadsResponse, error) {
-			response := deliver()
+			response, err := deliver()
 			if from == b.id {
 				a.wantAnswer(t, "while its old answer travels", "")
 			}
-			return response, nil
+			return response, err
 		})
-		b.cosigner.askHead(t.Context(), a.id)
+		<-b.cosigner.askFully(a.id)
 		w.setCut(a.id, true)
 		b.wantAnswer(t, "the second history", NotSigning)
 	})
@@ -132,14 +134,14 @@ func TestLeaderThatHangsUpSkipsNoComparison(t *testing.T) {
 		ctx, hangUp := context.WithCancel(t.Context())
 		w.onHeads(func(_ context.Context, _, _ string, deliver deliverHeads) (*custodyv1.HeadsResponse, error) {
 			hangUp()
-			pass(compareTimeout / 2)
-			return deliver(), nil
+			pass(questionTimeout / 2)
+			return deliver()
 		})
 		if refusal := b.askedByLeader(ctx); refusal != NotSigning {
 			t.Errorf("answered %q", refusal)
 		}
-		pass(2 * compareTimeout)
-		if b.cosigner.heads.of(a.id).isLate {
+		pass(2 * questionTimeout)
+		if b.cosigner.isUnreachable(a.id) {
 			t.Error("the other node counts as late")
 		}
 	})
@@ -147,15 +149,9 @@ func TestLeaderThatHangsUpSkipsNoComparison(t *testing.T) {
 
 func TestSlowPeerIsAwaitedOnlyOnce(t *testing.T) {
 	inSplitWorld(t, func(t *testing.T, w *world, a, b *testNode) {
-		var delay, asked atomic.Int64
+		var delay atomic.Int64
 		w.onHeads(func(ctx context.Context, _, _ string, deliver deliverHeads) (*custodyv1.HeadsResponse, error) {
-			asked.Add(1)
-			select {
-			case <-time.After(time.Duration(delay.Load())):
-				return deliver(), nil
-			case <-ctx.Done():
-				return nil, ctx.Err()
-			}
+			return travel(ctx, time.Duration(delay.Load()), deliver)
 		})
 		const slow, quick = 1900 * time.Millisecond, 300 * time.Millisecond
 		for i, step := range []struct{ delay, waited time.Duration }{{slow, time.Second}, {slow, 0}, {quick, 0}, {quick, quick}} {
@@ -163,9 +159,9 @@ func TestSlowPeerIsAwaitedOnlyOnce(t *testing.T) {
 			began := time.Now() // virtual time
 			a.wantAnswer(t, "beside a slow peer", "")
 			waited := time.Since(began)
-			pass(compareTimeout + time.Millisecond)
-			if waited != step.waited || asked.Load() != int64(i+1) {
-				t.Errorf("signature %d waited for %v, expected %v; %d questions so far", i, waited, step.waited, asked.Load())
+			pass(2 * questionTimeout)
+			if waited != step.waited {
+				t.Errorf("signature %d waited for %v, expected %v", i, waited, step.waited)
 			}
 		}
 	})
@@ -193,8 +189,10 @@ func TestHeadsThatAreIgnored(t *testing.T) {
 					Members:    fixedMembers{InForce: w.genesis.Policy(), Council: &rules.Council{Cluster: 2}},
 					IsSetAside: func(node string) bool { return test.isSetAside && node == "node-2" },
 				})
+				must(t, n.cosigner.Recall(t.Context()))
+				n.wantAnswer(t, "the first head after the start", "")
 				w.boasts("node-2", test.cluster)
-				must(t, n.cosigner.Recall(t.Context(), 0))
+				<-n.cosigner.askFully("node-2")
 				n.wantAnswer(t, "beside a head of 10^12 entries", test.want)
 			})
 		})
@@ -232,7 +230,7 @@ func TestSetAsideEndsTheBlockOfARestartedNode(t *testing.T) {
 			defer w.close()
 			var isSetAside atomic.Bool
 			n := w.nodes[1]
-			n.start(Config{WaitForAllPeers: true, IsSetAside: func(node string) bool { return isSetAside.Load() && node == "node-2" }})
+			n.start(Config{IsSetAside: func(node string) bool { return isSetAside.Load() && node == "node-2" }})
 			w.boasts("node-2", 1)
 			w.run(n)
 			n.wantAnswer(t, "beside a false head", NotSigning)
@@ -294,9 +292,9 @@ func TestNewcomerThatMissesItsHandoverNeedsEveryPeer(t *testing.T) {
 					Cluster: 1, Adopted: &rules.Adoption{Proposal: rules.Proposal{Actions: replacement}, Lapses: 1 << 62},
 				}})
 				n.policy = &before
-				n.start(Config{WaitForAllPeers: true, Members: members})
+				n.start(Config{Members: members})
 				w.setCut("node-0", true)
-				must(t, n.cosigner.Recall(t.Context(), 0))
+				must(t, n.cosigner.Recall(t.Context()))
 				if signsHandover {
 					_, err := n.cosigner.signAlone(n.Head())
 					must(t, err)

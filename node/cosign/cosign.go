@@ -1,8 +1,6 @@
-// Package cosign makes heads of the ledger final: the leader asks every node to
-// sign its head, each signs only what it has itself applied and computed, and a
-// quorum goes through raft as a note. It also keeps the nodes' eyes on each
-// other: their clocks, the heads they signed, and what they hold against one
-// that differs.
+// Package cosign makes heads of the ledger final. The leader asks every node to sign its head, each node signs only what
+// it has itself applied and computed, and the signatures of a quorum go through Raft as a note. The nodes also compare
+// their clocks and signed heads, and keep evidence against a node that contradicts itself.
 //
 //	size grows → SignHead (synced) → ask the others → each compares heads, and cosigns → quorum → ProposeFinal
 //
@@ -13,8 +11,11 @@
 //	lead         one round at a time while this node leads
 //	relay        tells the leader what callers of this node wait for
 //	watch        asks the others for clock and heads; judges how late final is
+//	keepTickets  gets tickets while a peer is away, and gives them up
 //	investigate  one investigation at a time
 //	measure      how long heads take from commit to final
+//
+// One more goroutine for each peer sends the questions to that peer, while there are any.
 //
 // Of the other folders of node, it may import contract and store.
 package cosign
@@ -58,12 +59,10 @@ const (
 	behindPatience = 2 * time.Second
 	// leadPoll is how soon the leader notices that there is something new.
 	leadPoll = 25 * time.Millisecond
-	// compareTimeout is how long a signer waits for the heads of the other nodes.
-	compareTimeout = time.Second
+	// applyTimeout is how long a signer waits until its ledger contains the heads of the other nodes.
+	applyTimeout = time.Second
 	// headsPeriod is how often nodes ask each other for clock and heads.
 	headsPeriod = 5 * time.Second
-	// headsTimeout bounds one such question.
-	headsTimeout = 3 * time.Second
 	// investigationTimeout bounds one investigation.
 	investigationTimeout = 30 * time.Second
 	// lateAfter is how long something new may wait for a final checkpoint before
@@ -78,7 +77,7 @@ const (
 	NotLeader   = "NOT_LEADER"                      // the caller is not the leader that this node knows
 	CatchingUp  = string(contract.ReasonCatchingUp) // this node starts, or lacks entries that raft has truncated
 	Behind      = "BEHIND"                          // this node has not applied that size in time
-	NotSigning  = string(contract.ReasonNotSigning) // this node holds no key in force, is not sure yet what it once signed, or lacks a peer's head
+	NotSigning  = string(contract.ReasonNotSigning) // this node holds no key in force, is not sure yet what it once signed, lacks a peer's head, or waits for a holder
 	Malformed   = "MALFORMED"                       // not a checkpoint of this ledger with the caller's log signature
 )
 
@@ -103,6 +102,10 @@ type Ledger interface {
 	// that of the one before if that is later. It refuses a smaller size than the
 	// one before or than the last final one, and another root for the same size.
 	SignHead(size uint64, root merkle.Hash, now uint64) (at uint64, err error)
+	// SignerState returns what SaveSignerState saved last, or nil.
+	SignerState() ([]byte, error)
+	// SaveSignerState saves the bytes, synced together with everything before them.
+	SaveSignerState(state []byte) error
 	// WaitSize returns when the ledger has at least size entries.
 	WaitSize(ctx context.Context, size uint64) error
 	// WaitFinal returns when this node has a final checkpoint of at least size.
@@ -128,9 +131,10 @@ type Ledger interface {
 type Peers interface {
 	Cosign(ctx context.Context, node string, note []byte) (*custodyv1.CosignResponse, error)
 	// PrepareCosign may fail unseen.
-	PrepareCosign(ctx context.Context, node string, size uint64)
+	PrepareCosign(ctx context.Context, node string, size uint64, root merkle.Hash)
 	// Finalize has the leader call Want, and returns when the size is final there.
 	Finalize(ctx context.Context, leader string, size uint64) error
+	// Heads must not share a connection with other calls, and must not reuse a connection on which it has failed.
 	Heads(ctx context.Context, node string, request *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error)
 	Proposals(ctx context.Context, node, leader string, term, from uint64) ([]*custodyv1.SignedProposal, error)
 	// AskState does not wait, and calls answered at most once.
@@ -141,6 +145,7 @@ type Peers interface {
 // required.
 type Config struct {
 	Node     string // own node id
+	Server   string // own Raft server id; tickets that another server has saved do not count
 	LedgerID ledger.LedgerID
 	Genesis  *ledger.Genesis
 	// GenesisFile is the file of the genesis, for evidence.
@@ -168,9 +173,6 @@ type Config struct {
 	// Rejoining says that this node lost what it had and is being taken in again:
 	// heads that it signed before may be larger than its ledger.
 	Rejoining bool
-	// WaitForAllPeers makes Recall wait for every other node, and keeps this node from signing a history that
-	// lacks what one of them has signed. A node whose disk went back to an older image then signs no second history.
-	WaitForAllPeers bool
 	// Witnesses outside the ledger are asked for a cosignature too.
 	Witnesses []Witness
 	// WitnessWait is how long a round waits for them once it has its quorum; default WitnessWaitDefault.
@@ -205,6 +207,9 @@ type Cosigner struct {
 	recall    recall
 	notes     notes
 	heads     heads
+	questions questions
+	tickets   tickets
+	saved     savedState
 	ahead     ahead
 	status    received
 	outside   []*witnessClient
@@ -265,9 +270,18 @@ func New(c Config) (*Cosigner, error) {
 		listing:        make(chan struct{}, listsAtOnce), signatures: sigqueue.New(sign.NewVerifier(sign.PreparedKeysDefault)),
 	}
 	s.alarms = newAlarms(m.alarms, c.Logger)
-	s.recall.init(s.otherIDs, c.WaitForAllPeers)
-	last, _ := s.ledger.SignedHead()
-	s.heads.init(s.members().Revision().Cluster, treeHead{last.Size, last.Root})
+	if err := s.saved.load(c.Ledger, c.Server); err != nil {
+		return nil, err
+	}
+	s.recall.init(s.otherIDs)
+	s.heads.init(s.members().Revision().Cluster, s.headForRestart())
+	s.questions.lines = map[string]*line{}
+	s.tickets.init(s.saved.get().Own)
+	if c.Metrics != nil {
+		if err := c.Metrics.Register(stateMetrics{s}); err != nil {
+			return nil, err
+		}
+	}
 	for _, w := range c.Witnesses {
 		client, err := newWitnessClient(w)
 		if err != nil {
@@ -284,6 +298,7 @@ func (s *Cosigner) Run() {
 	s.running.Go(s.lead)
 	s.running.Go(s.relay)
 	s.running.Go(s.watch)
+	s.running.Go(s.keepTickets)
 	s.running.Go(s.investigate)
 	s.running.Go(s.measure)
 }

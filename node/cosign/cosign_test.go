@@ -417,7 +417,7 @@ func TestHandoverHidesNoFork(t *testing.T) {
 					},
 				})
 
-				apart.cosigner.judgeHeads("node-0", w.nodes[0].cosigner.Heads(apart.id, nil))
+				apart.cosigner.judgeHeads("node-0", w.nodes[0].heads(apart.id))
 				if errors.Is(stopped, ErrForked) != test.wantStop {
 					t.Errorf("stopped with %v, want a stop: %v", stopped, test.wantStop)
 				}
@@ -471,7 +471,7 @@ func TestRolledBackNodeRefusesToRun(t *testing.T) {
 		n.size, n.signed, n.final, n.finalSize = 2, nil, nil, 0 // an old copy of its folder
 
 		n.start(Config{})
-		err := n.cosigner.Recall(t.Context(), 5*time.Second)
+		err := n.cosigner.Recall(t.Context())
 		if err == nil || !strings.Contains(err.Error(), ErrRolledBack.Error()) {
 			t.Fatalf("an old copy may run: %v", err)
 		}
@@ -479,7 +479,7 @@ func TestRolledBackNodeRefusesToRun(t *testing.T) {
 
 		// As a node that rejoins it may run, and signs nothing below what it signed.
 		n.start(Config{Rejoining: true})
-		must(t, n.cosigner.Recall(t.Context(), 5*time.Second))
+		must(t, n.cosigner.Recall(t.Context()))
 		n.cosigner.Run()
 		if response := n.cosigner.Cosign(t.Context(), "node-0", asking(w, "node-0", 2, rootAt(t, n, 2))); response.Refusal != NotSigning {
 			t.Errorf("a rejoining node that is behind answers %q", response.Refusal)
@@ -494,13 +494,12 @@ func TestRolledBackNodeRefusesToRun(t *testing.T) {
 		// Its own folder, as it was, runs.
 		n.size, n.signed, n.final, n.finalSize = full, signed, final, finalSize
 		n.start(Config{Rejoining: true})
-		must(t, n.cosigner.Recall(t.Context(), 5*time.Second))
+		must(t, n.cosigner.Recall(t.Context()))
 	})
 }
 
-// A node that is down keeps no other one from signing after a restart, as long as
-// a majority of all is up.
-func TestRecallWaitsForNoNodeThatTheClusterCanDoWithout(t *testing.T) {
+// An operator can end the wait for any peer, but a node signs only if a majority of all nodes is up.
+func TestEndedWaitStillNeedsAMajority(t *testing.T) {
 	for _, c := range []struct {
 		nodes, down int
 		quorum      uint32
@@ -514,12 +513,7 @@ func TestRecallWaitsForNoNodeThatTheClusterCanDoWithout(t *testing.T) {
 					w.setCut(n.id, true)
 				}
 				for _, n := range up {
-					began := time.Now()
-					must(t, n.cosigner.Recall(t.Context(), 5*time.Second))
-					if took := time.Since(began); took > recallRest {
-						t.Errorf("%s waited for %v", n.id, took)
-					}
-					n.cosigner.Run()
+					w.run(n)
 				}
 				for _, n := range up {
 					untilFinal(t, n, 1)
@@ -537,7 +531,7 @@ func TestRecallWaitsForNoNodeThatTheClusterCanDoWithout(t *testing.T) {
 					w.setCut("node-0", true)
 				}
 				n.start(Config{})
-				must(t, n.cosigner.Recall(t.Context(), 0))
+				n.recallWithoutCutPeers()
 				if _, err := n.cosigner.signAlone(1, rootAt(t, n, 1)); !errors.Is(err, errNotSigning) {
 					t.Errorf("signs with %d others down: %v", c.down+1, err)
 				}
@@ -562,8 +556,7 @@ func TestALateRecallStopsSigning(t *testing.T) {
 		honest := w.nodes[0].forget("node-1")
 		w.setCut("node-2", true)
 		n.start(Config{})
-		must(t, n.cosigner.Recall(t.Context(), 5*time.Second))
-		n.cosigner.Run()
+		w.run(n)
 		w.nodes[2].cosigner.notes.remember("node-1", honest)
 		w.setCut("node-2", false)
 		until(t, func() bool {
@@ -606,10 +599,6 @@ func TestNothingIsSignedBeforeEnoughHaveSaidWhatWasSigned(t *testing.T) {
 		w.setCut("node-2", true)
 		n := w.nodes[1]
 		began := time.Now()
-		must(t, n.cosigner.Recall(t.Context(), 5*time.Second))
-		if took := time.Since(began); took < 5*time.Second || took > 6*time.Second {
-			t.Errorf("waited %v for an answer that does not come", took)
-		}
 		w.run(w.nodes[:2]...)
 		defer w.close()
 		if response := n.cosigner.Cosign(t.Context(), "node-0", asking(w, "node-0", 1, rootAt(t, w.nodes[0], 1))); response.Refusal != NotSigning {
@@ -736,7 +725,7 @@ func FuzzCosign(f *testing.F) {
 	w := newWorld(f, 3, 2)
 	f.Cleanup(w.close)
 	for _, n := range w.nodes {
-		must(f, n.cosigner.Recall(f.Context(), 0))
+		must(f, n.cosigner.Recall(f.Context()))
 	}
 	good := asking(w, "node-0", 1, rootAt(f, w.nodes[0], 1))
 	f.Add(good)

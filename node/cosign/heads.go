@@ -34,8 +34,6 @@ type peerHead struct {
 	head treeHead
 	// changes counts the replacements of head.
 	changes uint64
-	// isLate says that the peer has missed compareTimeout, and has not answered in time since.
-	isLate bool
 	// blocksSince is when the peer's heads began to keep this node from cosigning; zero if they do not.
 	blocksSince time.Time
 }
@@ -95,10 +93,6 @@ func (p *peerHead) replace(head treeHead) {
 		p.head = head
 		p.changes++
 	}
-}
-
-func (h *heads) setLate(node string, isLate bool) {
-	h.update(node, func(peer *peerHead) { peer.isLate = isLate })
 }
 
 // setBlocking records whether a peer's head blocks signing, and returns for how long the peer's heads have done so.

@@ -72,11 +72,11 @@ func (s *Cosigner) lookInto(c differing) {
 	// Gather the signed heads of the disputed size, from this node and from its peers.
 	heads := append(s.notes.ofSize(c.theirs.Size), c.theirs)
 	for _, n := range s.others(policy) {
-		response, err := s.peers.Heads(ctx, n.ID, &custodyv1.HeadsRequest{Head: s.heads.own()})
-		if err != nil {
+		q := s.question(n.ID, true)
+		if s.await(ctx, q.done) != nil || q.response == nil {
 			continue
 		}
-		for _, raw := range [][]byte{response.Own, response.Final} {
+		for _, raw := range [][]byte{q.response.Own, q.response.Final} {
 			if note, err := checkpoint.ParseNote(raw); err == nil && note.Size == c.theirs.Size {
 				heads = append(heads, note)
 			}

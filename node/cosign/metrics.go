@@ -1,10 +1,13 @@
 package cosign
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"slices"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
 
 // metrics are a cosigner's figures.
 type metrics struct {
-	finalSize    prometheus.Gauge
 	finalAge     prometheus.Gauge
 	commitFinal  prometheus.Histogram
 	rounds       *prometheus.CounterVec // of the leader, by result
@@ -24,8 +27,7 @@ func newMetrics(to prometheus.Registerer) (*metrics, error) {
 		return prometheus.CounterOpts{Namespace: "custody", Name: name, Help: help}
 	}
 	m := &metrics{
-		finalSize: prometheus.NewGauge(gauge("final_size", "Size of the last final checkpoint that this node has.")),
-		finalAge:  prometheus.NewGauge(gauge("final_age_seconds", "How long ago this node got its last final checkpoint.")),
+		finalAge: prometheus.NewGauge(gauge("final_age_seconds", "How long ago this node got its last final checkpoint.")),
 		commitFinal: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Namespace: "custody", Name: "commit_to_final_seconds", Help: "From the apply of entries to the final checkpoint over them, at this node.",
 			Buckets: []float64{0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.8, 1, 1.2, 1.5, 2, 3, 5, 10, 30, 60, 300},
@@ -41,10 +43,35 @@ func newMetrics(to prometheus.Registerer) (*metrics, error) {
 	if to == nil {
 		return m, nil
 	}
-	for _, c := range []prometheus.Collector{m.finalSize, m.finalAge, m.commitFinal, m.rounds, m.refusals, m.refused, m.offset, m.alarms, m.witnessed, m.evidenceKept} {
+	for _, c := range []prometheus.Collector{m.finalAge, m.commitFinal, m.rounds, m.refusals, m.refused, m.offset, m.alarms, m.witnessed, m.evidenceKept} {
 		if err := to.Register(c); err != nil {
 			return nil, err
 		}
 	}
 	return m, nil
+}
+
+var (
+	finalSizeMetric = prometheus.NewDesc("custody_final_size", "Size of the last final checkpoint that this node has.", nil, nil)
+	reachableMetric = prometheus.NewDesc("custody_peer_reachable", "1 if the peer has answered this node's last question, and else 0.", []string{"peer"}, nil)
+	holderMetric    = prometheus.NewDesc("custody_peer_holds_ticket", "1 if this node has saved a ticket from the peer, and else 0.", []string{"peer"}, nil)
+)
+
+// stateMetrics reads its figures at each scrape, so that they are true while the node waits at its start too.
+type stateMetrics struct{ cosigner *Cosigner }
+
+func (m stateMetrics) Describe(to chan<- *prometheus.Desc) {
+	to <- finalSizeMetric
+	to <- reachableMetric
+	to <- holderMetric
+}
+
+func (m stateMetrics) Collect(to chan<- prometheus.Metric) {
+	s := m.cosigner
+	to <- prometheus.MustNewConstMetric(finalSizeMetric, prometheus.GaugeValue, float64(s.finalSize()))
+	peers, asNumber := s.PeerState(), map[bool]float64{true: 1}
+	for _, node := range s.comparedNodes(s.members()) {
+		to <- prometheus.MustNewConstMetric(reachableMetric, prometheus.GaugeValue, asNumber[!slices.Contains(peers.Unreachable, node)], node)
+		to <- prometheus.MustNewConstMetric(holderMetric, prometheus.GaugeValue, asNumber[slices.Contains(peers.TicketHolders, node)], node)
+	}
 }

@@ -1,7 +1,6 @@
 package cosign
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -27,10 +26,6 @@ const (
 	// recallAgain is how often the others are asked after raft has started, until
 	// enough have answered.
 	recallAgain = 500 * time.Millisecond
-	// recallOnce is the least time that the others get for an answer.
-	recallOnce = time.Second
-	// recallRest is how long a start waits for the others once enough have answered.
-	recallRest = 500 * time.Millisecond
 	// recallLate is how long answers may be missing before there is an alarm.
 	recallLate = 15 * time.Second
 )
@@ -42,24 +37,24 @@ type recall struct {
 	others   func() []string
 	answered map[string]bool
 	heads    map[string]checkpoint.Checkpoint // newest own head, by who holds it
-	// owesAll says that the node waits for all peers, and has cosigned nothing since its start. See mayActAsMember.
-	owesAll bool
-	waiting bool     // Recall has yet to hear every other node
-	excused []string // the peers for which the operator has ended the wait
-	sure    bool
-	since   time.Time // when this process began to ask
+	// isFirst says that the node has cosigned nothing since its start. See mayActAsMember.
+	isFirst   bool
+	waiting   bool     // Recall has not returned yet
+	vouchedBy []string // the holders of the tickets on which the node has started, if it has
+	excused   []string // the peers for which the operator has ended the wait
+	sure      bool
+	since     time.Time // when this process began to ask
 }
 
-func (r *recall) init(others func() []string, waitForAll bool) {
+func (r *recall) init(others func() []string) {
 	r.since = time.Now()
 	r.answered, r.heads = map[string]bool{}, map[string]checkpoint.Checkpoint{}
 	r.others = others
-	r.waiting = waitForAll
-	r.owesAll = waitForAll
+	r.waiting, r.isFirst = true, true
 }
 
-// enough reports whether the nodes that have answered form a majority together with this node. A commit needs as
-// many, so recall waits for no node that the cluster can do without.
+// enough reports whether the nodes that have answered form a majority together with this node. No node signs
+// with fewer answers, whatever its operator has excused.
 func (r *recall) enough() bool { return len(r.answered) >= (len(r.others())+1)/2 }
 
 func (r *recall) missing() []string {
@@ -72,74 +67,10 @@ func (r *recall) missing() []string {
 	return missing
 }
 
-// Recall asks the other nodes, before raft starts, what this one has signed.
-//
-// With Config.WaitForAllPeers, it returns only when WaitsFor is empty. Otherwise it returns a moment after
-// enough nodes have answered, or when patience is over and all have been asked once.
-//
-// The error is that of ctx, or wraps ErrRolledBack or ErrForked: the node must not run.
-func (s *Cosigner) Recall(ctx context.Context, patience time.Duration) error {
-	if s.config.WaitForAllPeers {
-		return s.recallFromAll(ctx)
-	}
-	return s.recallFromMajority(ctx, patience)
-}
-
-func (s *Cosigner) recallFromMajority(ctx context.Context, patience time.Duration) error {
-	began := time.Now()
-	asking, cancel := context.WithTimeout(ctx, max(patience, recallOnce))
-	defer cancel()
-	for {
-		missing := s.recallMissing()
-		asked := make(chan struct{}, len(missing))
-		for _, node := range missing {
-			s.running.Go(func() {
-				s.askHead(asking, node)
-				asked <- struct{}{}
-			})
-		}
-		var rest <-chan time.Time
-	answers:
-		for range missing {
-			if s.recallEnough() && rest == nil {
-				timer := time.NewTimer(recallRest)
-				defer timer.Stop()
-				rest = timer.C
-			}
-			select {
-			case <-asked:
-			case <-asking.Done():
-			case <-rest:
-				break answers
-			}
-			if err := s.checkRecall(); err != nil {
-				return err
-			}
-		}
-		if s.recallEnough() {
-			return nil
-		}
-		if time.Since(began) >= patience {
-			return ctx.Err()
-		}
-		select {
-		case <-time.After(recallPause):
-		case <-asking.Done():
-			return ctx.Err()
-		}
-	}
-}
-
 func (s *Cosigner) recallEnough() bool {
 	s.recall.mu.Lock()
 	defer s.recall.mu.Unlock()
 	return s.recall.enough()
-}
-
-func (s *Cosigner) recallMissing() []string {
-	s.recall.mu.Lock()
-	defer s.recall.mu.Unlock()
-	return s.recall.missing()
 }
 
 // noteRecall records a peer's answer about what this node has signed.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -58,7 +59,7 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, kind roundKind) (replica
 		return nil, err
 	}
 	if kind.isExtra {
-		s.prepare(s.quickest, size)
+		s.prepare(s.quickest, treeHead{size, root})
 	}
 
 	// Store the head first: the request carries this node's log signature, without which the other nodes refuse.
@@ -96,10 +97,12 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, kind roundKind) (replica
 		s.running.Go(func() { witnessed <- s.askWitness(asking, w, ask) })
 	}
 
-	// Compare heads while the others do, which saves a round trip.
-	own, err := s.cosign(ctx, stored, "")
+	// Compare heads while the others do, which saves a round trip. A node with tickets then waits for a holder's answer.
+	g := gathered{quorum: int(keys.policy.Quorum), open: expected}
+	own, err := s.cosign(ctx, stored, "", g.signers(ctx, answers))
 	if err != nil {
-		new(gathered).collect(ctx, answers, expected, restPatience) // a refusal may still bring evidence
+		g.quorum = 0
+		g.collect(ctx, answers, restPatience) // a refusal may still bring evidence
 		return nil, err
 	}
 	if kind.isExtra {
@@ -107,8 +110,8 @@ func (s *Cosigner) round(size uint64, root merkle.Hash, kind roundKind) (replica
 	}
 
 	// Collect the signatures. own holds the log signature, the cosignature, and then any lines by adopted keys.
-	g := gathered{quorum: int(keys.policy.Quorum), cosigs: own[1:2:2], logs: own[:1:1], adopted: own[2:]}
-	g.collect(ctx, answers, expected, kind.patience)
+	g.logs, g.cosigs, g.adopted = slices.Concat(own[:1], g.logs), slices.Concat(own[1:2], g.cosigs), slices.Concat(own[2:], g.adopted)
+	g.collect(ctx, answers, kind.patience)
 	g.collectWitnesses(ctx, witnessed, len(s.outside), s.config.WitnessWait)
 	if kind.isExtra {
 		stop(errNotNeeded)
@@ -133,7 +136,7 @@ func (s *Cosigner) replicate(note *checkpoint.Note, toPrepare []string) error {
 	if err == nil {
 		// Without this call, those nodes would learn of the commit only with the next write, whose round would then
 		// wait while they store the note.
-		s.prepare(toPrepare, note.Size)
+		s.prepare(toPrepare, treeHead{note.Size, note.Root})
 	}
 	if final, _, finalErr := s.final(); finalErr == nil && final != nil && final.Size >= note.Size {
 		return nil // also if another round has made this size final
@@ -141,14 +144,14 @@ func (s *Cosigner) replicate(note *checkpoint.Note, toPrepare []string) error {
 	return err
 }
 
-// prepare tells nodes what this node has applied, and asks them to store their tree head of the given size unless
-// that size is final. It does not wait for answers.
-func (s *Cosigner) prepare(nodes []string, size uint64) {
+// prepare tells nodes what this node has applied, and asks them to store a tree head unless
+// its size is final. It does not wait for answers.
+func (s *Cosigner) prepare(nodes []string, head treeHead) {
 	for _, node := range nodes {
 		s.running.Go(func() {
 			ctx, cancel := context.WithTimeout(s.ctx, roundTimeout)
 			defer cancel()
-			s.peers.PrepareCosign(ctx, node, size)
+			s.peers.PrepareCosign(ctx, node, head.size, head.root)
 		})
 	}
 }
@@ -177,6 +180,7 @@ func outlasts(ctx context.Context, pause time.Duration) bool {
 // gathered are the signatures of a round.
 type gathered struct {
 	quorum    int
+	open      int                    // how many nodes have yet to answer
 	quorumAt  time.Time              // when collect began to wait for the rest; zero if it did not
 	from      []string               // the other nodes that cosigned, in the order of their answers
 	cosigs    []checkpoint.Signature // of nodes
@@ -185,10 +189,29 @@ type gathered struct {
 	adopted   []checkpoint.Signature // both lines of keys that are not in force yet
 }
 
+// signers receives answers one at a time, and yields each node that has cosigned. It ends when all have answered, or
+// when ctx ends.
+func (g *gathered) signers(ctx context.Context, answers <-chan answered) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for g.open > 0 {
+			select {
+			case a := <-answers:
+				g.open--
+				g.add(a)
+				if a.cosig != nil && !yield(a.from) {
+					return
+				}
+			case <-ctx.Done():
+				return
+			}
+		}
+	}
+}
+
 // collect receives answers until all have arrived, patience has passed since the quorum was reached, or ctx ends.
-func (g *gathered) collect(ctx context.Context, answers <-chan answered, expected int, patience time.Duration) {
+func (g *gathered) collect(ctx context.Context, answers <-chan answered, patience time.Duration) {
 	var enough <-chan time.Time
-	for range expected {
+	for ; g.open > 0; g.open-- {
 		if len(g.cosigs) >= g.quorum && enough == nil {
 			g.quorumAt = time.Now()
 			timer := time.NewTimer(patience)

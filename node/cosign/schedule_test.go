@@ -95,7 +95,7 @@ func TestFollowerRemembersWhoSigned(t *testing.T) {
 		w.setCut(gone.id, true)
 		w.grow(w.nodes[:2]...)
 		untilFinal(t, follower, 3)
-		if yours := follower.cosigner.Heads(gone.id, nil).Yours; yours == nil || parsed(yours).Size != 2 {
+		if yours := follower.heads(gone.id).Yours; yours == nil || parsed(yours).Size != 2 {
 			t.Errorf("it signed size 2, and is told %q", yours)
 		}
 	})
@@ -110,7 +110,7 @@ func TestOnlyTheLeaderHasANodePrepareItsOwnHead(t *testing.T) {
 			caller       string
 			size, stored uint64
 		}{{"node-2", 2, 1}, {"node-0", 0, 1}, {"node-0", 3, 1}, {"node-0", math.MaxUint64, 1}, {"node-0", 2, 2}, {"node-0", 1, 2}} {
-			follower.cosigner.PrepareCosign(c.caller, c.size)
+			follower.cosigner.PrepareCosign(c.caller, c.size, rootAt(t, follower, min(max(c.size, 1), 2)))
 			if _, signed := follower.state(); signed.Size != c.stored || signed.Root != rootAt(t, follower, c.stored) {
 				t.Errorf("%s announced size %d: stored is %v, expected its own head of size %d", c.caller, c.size, signed, c.stored)
 			}
@@ -122,6 +122,7 @@ func TestOnlyTheLeaderHasANodePrepareItsOwnHead(t *testing.T) {
 }
 
 // One round trip commits a write, two cosign it, and one replicates the note. No other round may get in between.
+// Now and then, a signer first waits for the regular question that is in flight to a peer.
 func TestFinalWriteTakesFourRoundTrips(t *testing.T) {
 	const roundTrip = 160 * time.Millisecond
 	synctest.Test(t, func(t *testing.T) {
@@ -133,19 +134,28 @@ func TestFinalWriteTakesFourRoundTrips(t *testing.T) {
 		}
 		w.onHeads(func(_ context.Context, _, _ string, deliver deliverHeads) (*custodyv1.HeadsResponse, error) {
 			pass(roundTrip)
-			return deliver(), nil
+			return deliver()
 		})
 		w.run(w.nodes...)
 		defer w.close()
 		leader := w.nodes[0]
 		untilFinal(t, leader, 1)
-		for size := uint64(2); size < 20; size++ {
+		const writes = 18
+		var delayed int
+		for size := uint64(2); size < 2+writes; size++ {
 			pass(roundTrip)
 			w.grow(w.nodes...)
 			leader.cosigner.Want(size)
-			if took := roundTrip + untilFinal(t, leader, size); took > roundTrip*41/10 {
+			took := roundTrip + untilFinal(t, leader, size)
+			if took > roundTrip*51/10 {
 				t.Errorf("size %d was final after %v of virtual time", size, took)
 			}
+			if took > roundTrip*41/10 {
+				delayed++
+			}
+		}
+		if delayed > writes/6 {
+			t.Errorf("%d of %d writes took more than four round trips", delayed, writes)
 		}
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
@@ -32,11 +33,19 @@ func (h storedHead) note(own ...checkpoint.Signature) *checkpoint.Note {
 	return &checkpoint.Note{Checkpoint: h.under(h.signers[0]), Signatures: slices.Concat(h.beside, own)}
 }
 
+// purpose says why a head is stored.
+type purpose int
+
+const (
+	toShow     purpose = iota // the node means to cosign the head
+	asEvidence                // the head only contradicts another node's head
+)
+
 // store writes a tree head to disk, and then signs it with the log key. No signature exists before the head is on
 // disk, so that a crash cannot make the node forget what it signed. store waits for no peer.
 //
 // The error wraps errHeadOld or errNotSigning, or comes from the ledger.
-func (s *Cosigner) store(size uint64, root merkle.Hash, beside ...checkpoint.Signature) (storedHead, error) {
+func (s *Cosigner) store(size uint64, root merkle.Hash, why purpose, beside ...checkpoint.Signature) (storedHead, error) {
 	signers, err := s.signers()
 	if err != nil {
 		s.alarms.raise(AlarmNotSigning, "", err.Error())
@@ -51,7 +60,7 @@ func (s *Cosigner) store(size uint64, root merkle.Hash, beside ...checkpoint.Sig
 	}
 	s.signing.Lock()
 	defer s.signing.Unlock()
-	if err := s.record(size, root); err != nil {
+	if err := s.record(size, root, why); err != nil {
 		return storedHead{}, err
 	}
 	head := storedHead{size: size, root: root, at: s.signedAt, signers: signers, beside: beside}
@@ -67,7 +76,7 @@ func (s *Cosigner) store(size uint64, root merkle.Hash, beside ...checkpoint.Sig
 func (s *Cosigner) show(ctx context.Context, size uint64, root merkle.Hash, beside ...checkpoint.Signature) (storedHead, error) {
 	// The date is stored with the head, and a long silence would hold it back; see signingTime.
 	if s.isOutOfTouch() {
-		if err := s.askInTime(ctx, s.otherIDs(), s.askHead); err != nil {
+		if err := s.askInTime(ctx, s.otherIDs(), s.askFully); err != nil {
 			return storedHead{}, err
 		}
 	}
@@ -76,7 +85,7 @@ func (s *Cosigner) show(ctx context.Context, size uint64, root merkle.Hash, besi
 			return storedHead{}, err
 		}
 	}
-	head, err := s.store(size, root, beside...)
+	head, err := s.store(size, root, toShow, beside...)
 	if err == nil {
 		s.heads.show(treeHead{size, root})
 	}
@@ -91,16 +100,20 @@ func (s *Cosigner) signAsEvidence(size uint64, root merkle.Hash) error {
 			return err
 		}
 	}
-	_, err := s.store(size, root)
+	_, err := s.store(size, root, asEvidence)
 	return err
 }
 
 // cosign compares heads with the other nodes, and then returns a log signature and a cosignature for each signer of a
 // head that show has returned. No other function makes a cosignature. caller is the node that asks for this head, if any.
+// shownBy yields the peers that have shown the same head, and may wait for them.
 //
 // The error wraps errNotSigning, or comes from ctx or the ledger.
-func (s *Cosigner) cosign(ctx context.Context, head storedHead, caller string) ([]checkpoint.Signature, error) {
+func (s *Cosigner) cosign(ctx context.Context, head storedHead, caller string, shownBy iter.Seq[string]) ([]checkpoint.Signature, error) {
 	if err := s.compareHeads(ctx, caller); err != nil {
+		return nil, err
+	}
+	if err := s.requireHolder(shownBy); err != nil {
 		return nil, err
 	}
 
@@ -109,6 +122,9 @@ func (s *Cosigner) cosign(ctx context.Context, head storedHead, caller string) (
 		return nil, err
 	}
 	if err := s.mayRecall(head.size); err != nil {
+		return nil, err
+	}
+	if err := s.mayActAsMember(); err != nil {
 		return nil, err
 	}
 	s.recall.noteCosigned()
@@ -121,17 +137,31 @@ func (s *Cosigner) cosign(ctx context.Context, head storedHead, caller string) (
 }
 
 // record stores a head as the last one signed. The caller holds signing.
-func (s *Cosigner) record(size uint64, root merkle.Hash) error {
+func (s *Cosigner) record(size uint64, root merkle.Hash, why purpose) error {
 	if last, ok := s.ledger.SignedHead(); ok && size < last.Size {
 		return fmt.Errorf("%w: %d, this one has %d", errHeadOld, last.Size, size)
 	}
+	// Evidence takes the place of the last signed head, so the head that a restart shows is saved first.
+	if why == asEvidence && size > s.saved.get().EvidenceSize {
+		shown := s.headForRestart()
+		err := s.saved.update(func(data *saved) { data.EvidenceSize, data.ShownSize, data.ShownRoot = size, shown.size, shown.root })
+		if err != nil {
+			return err
+		}
+	}
+
 	// A clock that was set back must not date a larger head before a smaller head. Such a pair is the evidence that
 	// convicts a node of a rollback.
 	at, err := s.ledger.SignHead(size, root, max(s.signedAt, uint64(max(0, s.signingTime().Unix()))))
-	if err == nil {
-		s.signedAt = at
+	if err != nil {
+		return err
 	}
-	return err
+	s.signedAt = at
+
+	if why == toShow && size <= s.saved.get().EvidenceSize {
+		return s.saved.update(func(data *saved) { data.EvidenceSize, data.ShownSize, data.ShownRoot = 0, 0, merkle.Hash{} })
+	}
+	return nil
 }
 
 // notBefore keeps later cosignatures from being dated before at. A node that rejoined needs this, because its store

@@ -24,7 +24,7 @@ func TestLateWitnessFinishesAndRaisesAnAlarm(t *testing.T) {
 		n.start(Config{Witnesses: []Witness{client.Witness}})
 	}
 	for _, n := range w.nodes {
-		must(t, n.cosigner.Recall(t.Context(), 0))
+		must(t, n.cosigner.Recall(t.Context()))
 	}
 	expectAlarm := func(want bool) {
 		t.Helper()
@@ -62,7 +62,8 @@ func TestRoundWaitsForWitnessesAsConfigured(t *testing.T) {
 			defer time.AfterFunc(delay, func() { answers <- answered{cosig: &checkpoint.Signature{}} }).Stop()
 			g := gathered{quorum: 1, cosigs: make([]checkpoint.Signature, 1)}
 			began := time.Now()
-			g.collect(t.Context(), nil, 1, restPatience)
+			g.open = 1
+			g.collect(t.Context(), nil, restPatience)
 			g.collectWitnesses(t.Context(), answers, 1, wait)
 			if len(g.witnesses) != lines || time.Since(began) != min(wait, delay) {
 				t.Errorf("wait %v: %d lines after %v of virtual time", wait, len(g.witnesses), time.Since(began))

@@ -1,6 +1,8 @@
 package cosign
 
 import (
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -42,6 +44,17 @@ func (s *Cosigner) Describe(response *custodyv1.GetStatusResponse) {
 		if s.cosignedBy(n.ID, final) {
 			response.FinalCosigners = append(response.FinalCosigners, n.Association)
 		}
+	}
+}
+
+// PeerState says which peers this node reaches and needs. It may be called before Run.
+func (s *Cosigner) PeerState() *custodyv1.PeerState {
+	members := s.members()
+	return &custodyv1.PeerState{
+		Unreachable:   slices.DeleteFunc(s.comparedNodes(members), func(node string) bool { return !s.isUnreachable(node) }),
+		Needed:        uint32(s.answersNeeded(members)),
+		TicketHolders: slices.Sorted(maps.Keys(s.saved.get().Own)),
+		BoundTo:       s.holders(),
 	}
 }
 

@@ -151,7 +151,7 @@ func TestWitnessOfTorchwood(t *testing.T) {
 	n := w.nodes[0]
 	n.start(Config{Witnesses: []Witness{parsed}})
 	for _, n := range w.nodes {
-		must(t, n.cosigner.Recall(context.Background(), 0))
+		must(t, n.cosigner.Recall(context.Background()))
 	}
 	w.grow(w.nodes...)
 	must(t, n.round())

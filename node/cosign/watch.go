@@ -1,9 +1,7 @@
 package cosign
 
 import (
-	"context"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
@@ -11,17 +9,22 @@ import (
 )
 
 // Heads notes another node's head, and then answers with this node's head, its time, and the signed heads that it
-// knows. It answers before raft runs, too.
-func (s *Cosigner) Heads(caller string, request *custodyv1.HeadsRequest) *custodyv1.HeadsResponse {
+// knows. It answers before raft runs, too. It fails only if a change of tickets cannot be saved.
+func (s *Cosigner) Heads(caller string, request *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error) {
 	s.heads.noteQuestion(caller, request.GetHead())
+	ticket, err := s.answerTicket(caller, request)
+	if err != nil {
+		return nil, err
+	}
 	if request.GetHeadOnly() {
-		return &custodyv1.HeadsResponse{Head: s.heads.own()}
+		return &custodyv1.HeadsResponse{Head: s.heads.own(), Ticket: ticket}, nil
 	}
 	response := &custodyv1.HeadsResponse{
-		Head:  s.heads.own(),
-		NowMs: uint64(max(0, s.clock().UnixMilli())),
-		Own:   encoded(s.notes.ownNote()),
-		Fork:  s.forkProof.Load(),
+		Ticket: ticket,
+		Head:   s.heads.own(),
+		NowMs:  uint64(max(0, s.clock().UnixMilli())),
+		Own:    encoded(s.notes.ownNote()),
+		Fork:   s.forkProof.Load(),
 	}
 	yours := s.notes.of(caller)
 	if final, raw, err := s.final(); err == nil && final != nil {
@@ -31,7 +34,7 @@ func (s *Cosigner) Heads(caller string, request *custodyv1.HeadsRequest) *custod
 		}
 	}
 	response.Yours = encoded(yours)
-	return response
+	return response, nil
 }
 
 // cosignedBy tells whether a final note, which was verified when it came, has
@@ -80,28 +83,17 @@ func (s *Cosigner) watch() {
 	}
 }
 
-// askHeads asks nodes side by side and takes what they answer.
-func (s *Cosigner) askHeads(ctx context.Context, nodes []string) {
-	var asking sync.WaitGroup
-	for _, node := range nodes {
-		asking.Go(func() { s.askHead(ctx, node) })
-	}
-	asking.Wait()
-}
-
-func (s *Cosigner) askHead(ctx context.Context, node string) {
-	ctx, cancel := context.WithTimeout(ctx, headsTimeout)
-	defer cancel()
-	asked, began := s.clock(), time.Now()
-	response, err := s.exchangeHeads(ctx, node, &custodyv1.HeadsRequest{})
-	if err != nil {
+// takeAnswer handles the end of a full question.
+func (s *Cosigner) takeAnswer(node string, q *question) {
+	if q.response == nil {
 		s.clocks.noteSilent(node)
+		s.metrics.offset.DeleteLabelValues(node)
 		return
 	}
-	s.noteClock(node, response.NowMs, asked, s.clock(), time.Since(began))
-	s.noteRecall(node, response)
-	s.clocks.noteAnswered(asked) // after noteRecall, so that no date depends on an answer that recall has not seen
-	s.judgeHeads(node, response)
+	s.noteClock(node, q.response.NowMs, q.sent, q.answered, q.roundTrip)
+	s.noteRecall(node, q.response)
+	s.clocks.noteAnswered(q.sent) // after noteRecall, so that no date depends on an answer that recall has not seen
+	s.judgeHeads(node, q.response)
 }
 
 // judgeHeads compares a peer's signed heads with this node's ledger.
@@ -239,7 +231,6 @@ func (m *measurement) look(now time.Time) {
 		s.noteFinal(final)
 		s.checkWitnesses(final)
 		s.status.note(final, s.clock())
-		s.metrics.finalSize.Set(float64(final.Size))
 		for len(m.grown) > 0 && m.grown[0].size <= final.Size {
 			s.metrics.commitFinal.Observe(now.Sub(m.grown[0].at).Seconds())
 			m.grown = m.grown[1:]

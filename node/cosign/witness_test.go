@@ -204,7 +204,7 @@ func TestWitnessThatHangsHoldsNothingUp(t *testing.T) {
 	must(t, err)
 	for _, n := range w.nodes {
 		n.start(Config{Witnesses: []Witness{parsed}})
-		must(t, n.cosigner.Recall(context.Background(), 0))
+		must(t, n.cosigner.Recall(context.Background()))
 	}
 	began := time.Now()
 	must(t, w.nodes[0].round())
@@ -223,7 +223,7 @@ func TestWitnessJoinsTheNote(t *testing.T) {
 	n := w.nodes[0]
 	n.start(Config{Witnesses: []Witness{client.Witness}})
 	for _, n := range w.nodes {
-		must(t, n.cosigner.Recall(context.Background(), 0))
+		must(t, n.cosigner.Recall(context.Background()))
 	}
 	must(t, n.round())
 	note, err := checkpoint.ParseNote(n.final)

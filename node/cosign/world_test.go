@@ -43,7 +43,7 @@ type world struct {
 }
 
 // deliverHeads hands a question to its node, and returns the answer.
-type deliverHeads func() *custodyv1.HeadsResponse
+type deliverHeads func() (*custodyv1.HeadsResponse, error)
 
 type testNode struct {
 	world    *world
@@ -51,19 +51,21 @@ type testNode struct {
 	keys     Keys
 	cosigner *Cosigner
 	// toldFinal is what was final at the caller of the last PrepareCosign.
-	toldFinal atomic.Uint64
-	clock     func() time.Time
-	policy    *ledger.Policy // in force, if it is not that of the genesis
+	toldFinal    atomic.Uint64
+	isDiskBroken atomic.Bool
+	clock        func() time.Time
+	policy       *ledger.Policy // in force, if it is not that of the genesis
 
-	mu        sync.Mutex
-	size      uint64
-	changed   chan struct{}
-	final     []byte
-	finalSize uint64
-	signed    *checkpoint.Checkpoint
-	signedAt  uint64
-	history   []checkpoint.Checkpoint // every head that SignHead took
-	catching  bool
+	mu          sync.Mutex
+	size        uint64
+	changed     chan struct{}
+	final       []byte
+	finalSize   uint64
+	signed      *checkpoint.Checkpoint
+	signedAt    uint64
+	history     []checkpoint.Checkpoint // every head that SignHead took
+	catching    bool
+	signerState []byte
 
 	// other is a history of its own from some size on.
 	forked    uint64
@@ -115,14 +117,34 @@ func (n *testNode) start(c Config) {
 	c.Keys, c.Ledger, c.Peers, c.Keep, c.Clock = n.keys, n, calls{n}, n.keep, n.clock
 	cosigner, err := New(c)
 	must(n.world.t, err)
+	n.world.mu.Lock()
+	defer n.world.mu.Unlock()
 	n.cosigner = cosigner
 }
 
 func (w *world) run(nodes ...*testNode) {
 	for _, n := range nodes {
-		must(w.t, n.cosigner.Recall(context.Background(), 0))
+		n.recallWithoutCutPeers()
 		n.cosigner.Run()
 	}
+}
+
+// recallWithoutCutPeers starts a node whose operator ends the wait for each peer that it cannot reach.
+func (n *testNode) recallWithoutCutPeers() {
+	for _, peer := range n.cosigner.WaitsFor() {
+		if _, err := (calls{n}).reach(peer); err != nil {
+			_, err := n.cosigner.StopWaiting(peer)
+			must(n.world.t, err)
+		}
+	}
+	must(n.world.t, n.cosigner.Recall(context.Background()))
+}
+
+// heads returns the node's answer to a full question that shows no head.
+func (n *testNode) heads(caller string) *custodyv1.HeadsResponse {
+	response, err := n.cosigner.Heads(caller, nil)
+	must(n.world.t, err)
+	return response
 }
 
 // signAlone has a node compare and cosign a head for which no leader has asked.
@@ -131,7 +153,7 @@ func (s *Cosigner) signAlone(size uint64, root merkle.Hash) ([]checkpoint.Signat
 	if err != nil {
 		return nil, err
 	}
-	return s.cosign(context.Background(), stored, "")
+	return s.cosign(context.Background(), stored, "", slices.Values([]string{}))
 }
 
 // round runs one regular round.
@@ -334,6 +356,24 @@ func (n *testNode) SignHead(size uint64, root merkle.Hash, now uint64) (uint64, 
 	return n.signedAt, nil
 }
 
+func (n *testNode) SignerState() ([]byte, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.signerState, nil
+}
+
+var errDisk = errors.New("the disk is broken")
+
+func (n *testNode) SaveSignerState(state []byte) error {
+	if n.isDiskBroken.Load() {
+		return errDisk
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.signerState = state
+	return nil
+}
+
 func (n *testNode) WaitSize(ctx context.Context, size uint64) error {
 	for {
 		n.mu.Lock()
@@ -483,12 +523,20 @@ type calls struct{ from *testNode }
 
 var errCut = errors.New("unreachable")
 
-func (c calls) reach(id string) (*testNode, error) {
+// A callee is a node with the cosigner that it had when a call arrived.
+type callee struct {
+	*testNode
+	cosigner *Cosigner
+}
+
+func (c calls) reach(id string) (callee, error) {
 	w := c.from.world
-	if w.isCut(id) || w.isCut(c.from.id) {
-		return nil, errCut
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.cut[id] || w.cut[c.from.id] {
+		return callee{}, errCut
 	}
-	return w.node(id), nil
+	return callee{w.node(id), w.node(id).cosigner}, nil
 }
 
 func (c calls) Cosign(ctx context.Context, node string, note []byte) (*custodyv1.CosignResponse, error) {
@@ -507,10 +555,10 @@ func (c calls) Cosign(ctx context.Context, node string, note []byte) (*custodyv1
 	return to.cosigner.Cosign(ctx, c.from.id, note), nil
 }
 
-func (c calls) PrepareCosign(_ context.Context, node string, size uint64) {
+func (c calls) PrepareCosign(_ context.Context, node string, size uint64, root merkle.Hash) {
 	if to, err := c.reach(node); err == nil {
 		to.toldFinal.Store(c.from.cosigner.finalSize())
-		to.cosigner.PrepareCosign(c.from.id, size)
+		to.cosigner.PrepareCosign(c.from.id, size, root)
 	}
 }
 
@@ -528,7 +576,7 @@ func (c calls) Heads(ctx context.Context, node string, request *custodyv1.HeadsR
 	if err != nil {
 		return nil, err
 	}
-	deliver := func() *custodyv1.HeadsResponse { return to.cosigner.Heads(c.from.id, request) }
+	deliver := func() (*custodyv1.HeadsResponse, error) { return to.cosigner.Heads(c.from.id, request) }
 	w := c.from.world
 	w.mu.Lock()
 	carry := w.heads
@@ -536,7 +584,7 @@ func (c calls) Heads(ctx context.Context, node string, request *custodyv1.HeadsR
 	if carry != nil {
 		return carry(ctx, c.from.id, node, deliver)
 	}
-	return deliver(), nil
+	return deliver()
 }
 
 func (c calls) Proposals(_ context.Context, node, leader string, term, from uint64) ([]*custodyv1.SignedProposal, error) {

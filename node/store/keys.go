@@ -55,6 +55,7 @@ var (
 	metaTarget   = []byte("mtarget")   // ledger.Pointer, absent unless catching up
 	metaFinal    = []byte("mfinal")    // last final note, absent before the first
 	metaSigned   = []byte("msigned")   // SignedHead, absent before the first
+	metaSigner   = []byte("msigner")   // see SaveSignerState; absent before the first
 )
 
 // The functions that make keys of fixed length are small and say the length, so that a

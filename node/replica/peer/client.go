@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -33,6 +35,7 @@ const (
 	keepaliveTime    = 10 * time.Second
 	keepaliveTimeout = 5 * time.Second
 	reconnectMax     = time.Second
+	connectTimeout   = 5 * time.Second
 
 	// answerPatience is how long a node may take for one proof or one run of
 	// entries. Without it a peer that hangs would hold up a catch-up for ever.
@@ -50,16 +53,18 @@ type Client struct {
 	mu        sync.Mutex
 	closed    bool
 	conns     map[string]*grpc.ClientConn
-	streams   map[string]*proposeStream // the one that takes new submissions, by node
-	questions map[string]chan *question // for statements, by node
-	running   sync.WaitGroup            // streams, and askAll
+	forHeads  map[string]*grpc.ClientConn // the connections that carry nothing but Heads
+	streams   map[string]*proposeStream   // the one that takes new submissions, by node
+	questions map[string]chan *question   // for statements, by node
+	running   sync.WaitGroup              // streams, and askAll
 }
 
 // NewClient makes a client over a node's peer port.
 func NewClient(port *consensus.Peers) *Client {
 	c := &Client{
 		dial:  func(ctx context.Context, node string) (net.Conn, error) { return port.DialGRPC(ctx, node) },
-		conns: map[string]*grpc.ClientConn{}, streams: map[string]*proposeStream{}, questions: map[string]chan *question{},
+		conns: map[string]*grpc.ClientConn{}, forHeads: map[string]*grpc.ClientConn{},
+		streams: map[string]*proposeStream{}, questions: map[string]chan *question{},
 	}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c
@@ -70,8 +75,8 @@ func NewClient(port *consensus.Peers) *Client {
 func (c *Client) Close() error {
 	c.mu.Lock()
 	c.closed = true
-	conns := c.conns
-	c.conns = nil
+	conns := slices.AppendSeq(slices.Collect(maps.Values(c.conns)), maps.Values(c.forHeads))
+	c.conns, c.forHeads = nil, nil
 	c.mu.Unlock()
 	c.cancel()
 	c.running.Wait()
@@ -90,10 +95,15 @@ func (c *Client) conn(node string) (*grpc.ClientConn, error) {
 
 // connLocked is conn for a caller that holds mu.
 func (c *Client) connLocked(node string) (*grpc.ClientConn, error) {
+	return c.connIn(c.conns, node, connectTimeout)
+}
+
+// connIn returns a node's connection among conns, and adds one if there is none. The caller holds mu.
+func (c *Client) connIn(conns map[string]*grpc.ClientConn, node string, timeout time.Duration) (*grpc.ClientConn, error) {
 	if c.closed {
 		return nil, consensus.ErrStopped
 	}
-	if conn := c.conns[node]; conn != nil {
+	if conn := conns[node]; conn != nil {
 		return conn, nil
 	}
 	conn, err := grpc.NewClient("passthrough:///"+node,
@@ -102,7 +112,7 @@ func (c *Client) connLocked(node string) (*grpc.ClientConn, error) {
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(messageBytesMax), grpc.MaxCallSendMsgSize(messageBytesMax)),
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff:           backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: reconnectMax},
-			MinConnectTimeout: 5 * time.Second,
+			MinConnectTimeout: timeout,
 		}),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveTime, Timeout: keepaliveTimeout}),
 		grpc.WithDisableServiceConfig(),
@@ -115,7 +125,7 @@ func (c *Client) connLocked(node string) (*grpc.ClientConn, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.conns[node] = conn
+	conns[node] = conn
 	return conn, nil
 }
 

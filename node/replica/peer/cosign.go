@@ -9,6 +9,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/merkle"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -40,7 +41,9 @@ func (c *calls) PrepareCosign(ctx context.Context, request *custodyv1.PrepareCos
 		return nil, errUnknownCaller()
 	}
 	c.backend.Committed(ctx, caller, consensus.EntryID{Index: request.RaftIndex, Term: request.RaftTerm})
-	c.responder.PrepareCosign(caller, request.Size)
+	if len(request.Root) == merkle.HashSize {
+		c.responder.PrepareCosign(caller, request.Size, merkle.Hash(request.Root))
+	}
 	return &custodyv1.PrepareCosignResponse{}, nil
 }
 
@@ -59,7 +62,11 @@ func (c *calls) Heads(ctx context.Context, request *custodyv1.HeadsRequest) (*cu
 	if !ok {
 		return nil, errUnknownCaller()
 	}
-	return c.responder.Heads(caller, request), nil
+	response, err := c.responder.Heads(caller, request)
+	if err != nil {
+		return nil, statusOf(err)
+	}
+	return response, nil
 }
 
 // Addresses implements PeerService.
@@ -96,9 +103,9 @@ func (c *Client) Cosign(ctx context.Context, node string, note []byte, applied c
 }
 
 // PrepareCosign tells a node what Cosign is about to ask.
-func (c *Client) PrepareCosign(ctx context.Context, node string, size uint64, applied consensus.EntryID) {
+func (c *Client) PrepareCosign(ctx context.Context, node string, size uint64, root merkle.Hash, applied consensus.EntryID) {
 	if service, err := c.service(node); err == nil {
-		_, _ = service.PrepareCosign(ctx, &custodyv1.PrepareCosignRequest{Size: size, RaftIndex: applied.Index, RaftTerm: applied.Term})
+		_, _ = service.PrepareCosign(ctx, &custodyv1.PrepareCosignRequest{Size: size, Root: root[:], RaftIndex: applied.Index, RaftTerm: applied.Term})
 	}
 }
 
@@ -110,16 +117,6 @@ func (c *Client) Finalize(ctx context.Context, node string, size uint64) (consen
 	}
 	response, err := service.Finalize(ctx, &custodyv1.FinalizeRequest{Size: size})
 	return consensus.EntryID{Index: response.GetRaftIndex(), Term: response.GetRaftTerm()}, err
-}
-
-// Heads shows a node this node's head, and asks for its time and the heads that it knows. Nothing in the
-// answer is verified.
-func (c *Client) Heads(ctx context.Context, node string, request *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error) {
-	service, err := c.service(node)
-	if err != nil {
-		return nil, err
-	}
-	return service.Heads(ctx, request)
 }
 
 // Addresses tells a node where this one is reached, and gives what it knows of the others.

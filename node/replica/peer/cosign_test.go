@@ -13,20 +13,21 @@ import (
 
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/ledger/merkle"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // echo answers with what it was asked.
 type echo struct{ proposals int }
 
-func (echo) PrepareCosign(string, uint64) {}
+func (echo) PrepareCosign(string, uint64, merkle.Hash) {}
 
 func (echo) Cosign(_ context.Context, caller string, note []byte) *custodyv1.CosignResponse {
 	return &custodyv1.CosignResponse{Refusal: caller, Own: note}
 }
 
-func (echo) Heads(caller string, request *custodyv1.HeadsRequest) *custodyv1.HeadsResponse {
-	return &custodyv1.HeadsResponse{NowMs: 7, Yours: []byte(caller), Head: request.Head}
+func (echo) Heads(caller string, request *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error) {
+	return &custodyv1.HeadsResponse{NowMs: 7, Yours: []byte(caller), Head: request.Head}, nil
 }
 
 func (echo) Addresses(caller string, own *custodyv1.NodeAddress) []*custodyv1.NodeAddress {

@@ -60,10 +60,10 @@ type Backend interface {
 type Responder interface {
 	// Cosign answers a leader that asks for signatures under its head.
 	Cosign(ctx context.Context, caller string, note []byte) *custodyv1.CosignResponse
-	// PrepareCosign is told by a leader which size it is about to ask for.
-	PrepareCosign(caller string, size uint64)
+	// PrepareCosign is told by a leader which head it is about to ask for.
+	PrepareCosign(caller string, size uint64, root merkle.Hash)
 	// Heads notes the caller's head, and gives this node's time and the heads that it knows.
-	Heads(caller string, request *custodyv1.HeadsRequest) *custodyv1.HeadsResponse
+	Heads(caller string, request *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error)
 	// Addresses notes where the caller says that it is reached, and gives where the
 	// others are.
 	Addresses(caller string, own *custodyv1.NodeAddress) []*custodyv1.NodeAddress

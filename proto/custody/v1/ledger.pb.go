@@ -253,7 +253,7 @@ type Hindrance int32
 
 const (
 	Hindrance_HINDRANCE_UNSPECIFIED Hindrance = 0 // none
-	Hindrance_HINDRANCE_WAITING     Hindrance = 1 // its start waits for peers, because of wait_for_all_peers
+	Hindrance_HINDRANCE_WAITING     Hindrance = 1 // its start waits for peers
 	Hindrance_HINDRANCE_FORKED      Hindrance = 2 // its ledger contradicts another node's, and it is about to exit
 	Hindrance_HINDRANCE_REPLACED    Hindrance = 3 // a restored or rejoined copy of the node has its vote
 )
@@ -4370,7 +4370,9 @@ type GetStatusResponse struct {
 	// With HINDRANCE_WAITING: the ids of the peers that the node waits for.
 	WaitsFor []string `protobuf:"bytes,30,rep,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
 	// The node's settings. Absent at a read-only follower.
-	Settings      *NodeSettings `protobuf:"bytes,31,opt,name=settings,proto3" json:"settings,omitempty"`
+	Settings *NodeSettings `protobuf:"bytes,31,opt,name=settings,proto3" json:"settings,omitempty"`
+	// Which peers the node reaches and needs. Absent at a read-only follower, and at a node of release 0.9.0.
+	Peers         *PeerState `protobuf:"bytes,32,opt,name=peers,proto3" json:"peers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4622,10 +4624,90 @@ func (x *GetStatusResponse) GetSettings() *NodeSettings {
 	return nil
 }
 
+func (x *GetStatusResponse) GetPeers() *PeerState {
+	if x != nil {
+		return x.Peers
+	}
+	return nil
+}
+
+// Which peers a node reaches, and which it needs to start and to cosign. All lists have node ids.
+type PeerState struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The peers to which the node's last question has failed.
+	Unreachable []string `protobuf:"bytes,1,rep,name=unreachable,proto3" json:"unreachable,omitempty"`
+	// How many peers must answer a start that has no tickets.
+	Needed uint32 `protobuf:"varint,2,opt,name=needed,proto3" json:"needed,omitempty"`
+	// The holders of the node's saved tickets. If all of them answer, a start needs no other peer.
+	TicketHolders []string `protobuf:"bytes,3,rep,name=ticket_holders,json=ticketHolders,proto3" json:"ticket_holders,omitempty"`
+	// If this is not empty, the node cosigns only heads that one of these peers has shown.
+	BoundTo       []string `protobuf:"bytes,4,rep,name=bound_to,json=boundTo,proto3" json:"bound_to,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PeerState) Reset() {
+	*x = PeerState{}
+	mi := &file_custody_v1_ledger_proto_msgTypes[52]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PeerState) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PeerState) ProtoMessage() {}
+
+func (x *PeerState) ProtoReflect() protoreflect.Message {
+	mi := &file_custody_v1_ledger_proto_msgTypes[52]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PeerState.ProtoReflect.Descriptor instead.
+func (*PeerState) Descriptor() ([]byte, []int) {
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{52}
+}
+
+func (x *PeerState) GetUnreachable() []string {
+	if x != nil {
+		return x.Unreachable
+	}
+	return nil
+}
+
+func (x *PeerState) GetNeeded() uint32 {
+	if x != nil {
+		return x.Needed
+	}
+	return 0
+}
+
+func (x *PeerState) GetTicketHolders() []string {
+	if x != nil {
+		return x.TicketHolders
+	}
+	return nil
+}
+
+func (x *PeerState) GetBoundTo() []string {
+	if x != nil {
+		return x.BoundTo
+	}
+	return nil
+}
+
 // The settings of a node that its peers must know before a restart.
 type NodeSettings struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The node's setting of that name.
+	// Always true: a start waits for peers.
 	WaitForAllPeers bool `protobuf:"varint,1,opt,name=wait_for_all_peers,json=waitForAllPeers,proto3" json:"wait_for_all_peers,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
@@ -4633,7 +4715,7 @@ type NodeSettings struct {
 
 func (x *NodeSettings) Reset() {
 	*x = NodeSettings{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[52]
+	mi := &file_custody_v1_ledger_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4645,7 +4727,7 @@ func (x *NodeSettings) String() string {
 func (*NodeSettings) ProtoMessage() {}
 
 func (x *NodeSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[52]
+	mi := &file_custody_v1_ledger_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4658,7 +4740,7 @@ func (x *NodeSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeSettings.ProtoReflect.Descriptor instead.
 func (*NodeSettings) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{52}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *NodeSettings) GetWaitForAllPeers() bool {
@@ -4683,7 +4765,7 @@ type WitnessStatus struct {
 
 func (x *WitnessStatus) Reset() {
 	*x = WitnessStatus{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[53]
+	mi := &file_custody_v1_ledger_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4695,7 +4777,7 @@ func (x *WitnessStatus) String() string {
 func (*WitnessStatus) ProtoMessage() {}
 
 func (x *WitnessStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[53]
+	mi := &file_custody_v1_ledger_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4708,7 +4790,7 @@ func (x *WitnessStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WitnessStatus.ProtoReflect.Descriptor instead.
 func (*WitnessStatus) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{53}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *WitnessStatus) GetName() string {
@@ -4746,7 +4828,7 @@ type MemberStatus struct {
 
 func (x *MemberStatus) Reset() {
 	*x = MemberStatus{}
-	mi := &file_custody_v1_ledger_proto_msgTypes[54]
+	mi := &file_custody_v1_ledger_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4758,7 +4840,7 @@ func (x *MemberStatus) String() string {
 func (*MemberStatus) ProtoMessage() {}
 
 func (x *MemberStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_custody_v1_ledger_proto_msgTypes[54]
+	mi := &file_custody_v1_ledger_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4771,7 +4853,7 @@ func (x *MemberStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberStatus.ProtoReflect.Descriptor instead.
 func (*MemberStatus) Descriptor() ([]byte, []int) {
-	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{54}
+	return file_custody_v1_ledger_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *MemberStatus) GetNodeId() string {
@@ -5128,7 +5210,7 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\rWatchResponse\x12*\n" +
 	"\x05entry\x18\x01 \x01(\v2\x14.custody.v1.RawEntryR\x05entry\",\n" +
 	"\x10GetStatusRequest\x12\x18\n" +
-	"\agenesis\x18\x02 \x01(\bR\agenesis\"\xfd\b\n" +
+	"\agenesis\x18\x02 \x01(\bR\agenesis\"\xaa\t\n" +
 	"\x11GetStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x1b\n" +
 	"\tledger_id\x18\x02 \x01(\fR\bledgerId\x12\x1f\n" +
@@ -5166,7 +5248,13 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\tnot_ready\x18\x1c \x03(\tR\bnotReady\x123\n" +
 	"\thindrance\x18\x1d \x01(\x0e2\x15.custody.v1.HindranceR\thindrance\x12\x1b\n" +
 	"\twaits_for\x18\x1e \x03(\tR\bwaitsFor\x124\n" +
-	"\bsettings\x18\x1f \x01(\v2\x18.custody.v1.NodeSettingsR\bsettings\";\n" +
+	"\bsettings\x18\x1f \x01(\v2\x18.custody.v1.NodeSettingsR\bsettings\x12+\n" +
+	"\x05peers\x18  \x01(\v2\x15.custody.v1.PeerStateR\x05peers\"\x87\x01\n" +
+	"\tPeerState\x12 \n" +
+	"\vunreachable\x18\x01 \x03(\tR\vunreachable\x12\x16\n" +
+	"\x06needed\x18\x02 \x01(\rR\x06needed\x12%\n" +
+	"\x0eticket_holders\x18\x03 \x03(\tR\rticketHolders\x12\x19\n" +
+	"\bbound_to\x18\x04 \x03(\tR\aboundTo\";\n" +
 	"\fNodeSettings\x12+\n" +
 	"\x12wait_for_all_peers\x18\x01 \x01(\bR\x0fwaitForAllPeers\"S\n" +
 	"\rWitnessStatus\x12\x12\n" +
@@ -5244,7 +5332,7 @@ func file_custody_v1_ledger_proto_rawDescGZIP() []byte {
 }
 
 var file_custody_v1_ledger_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 55)
+var file_custody_v1_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 56)
 var file_custody_v1_ledger_proto_goTypes = []any{
 	(Wait)(0),                    // 0: custody.v1.Wait
 	(Outcome)(0),                 // 1: custody.v1.Outcome
@@ -5304,152 +5392,154 @@ var file_custody_v1_ledger_proto_goTypes = []any{
 	(*WatchResponse)(nil),        // 55: custody.v1.WatchResponse
 	(*GetStatusRequest)(nil),     // 56: custody.v1.GetStatusRequest
 	(*GetStatusResponse)(nil),    // 57: custody.v1.GetStatusResponse
-	(*NodeSettings)(nil),         // 58: custody.v1.NodeSettings
-	(*WitnessStatus)(nil),        // 59: custody.v1.WitnessStatus
-	(*MemberStatus)(nil),         // 60: custody.v1.MemberStatus
-	(*SignedEvent)(nil),          // 61: custody.v1.SignedEvent
-	(*Opening)(nil),              // 62: custody.v1.Opening
-	(RulingOutcome)(0),           // 63: custody.v1.RulingOutcome
-	(OutsideReason)(0),           // 64: custody.v1.OutsideReason
-	(Mode)(0),                    // 65: custody.v1.Mode
-	(*Portion)(nil),              // 66: custody.v1.Portion
-	(*ItemRegister)(nil),         // 67: custody.v1.ItemRegister
-	(*Output)(nil),               // 68: custody.v1.Output
-	(*OutsideId)(nil),            // 69: custody.v1.OutsideId
-	(*Attest)(nil),               // 70: custody.v1.Attest
-	(Material)(0),                // 71: custody.v1.Material
-	(Form)(0),                    // 72: custody.v1.Form
-	(Nature)(0),                  // 73: custody.v1.Nature
-	(Stage)(0),                   // 74: custody.v1.Stage
-	(MassBasis)(0),               // 75: custody.v1.MassBasis
-	(CountBasis)(0),              // 76: custody.v1.CountBasis
-	(*Constituent)(nil),          // 77: custody.v1.Constituent
-	(*Treatments)(nil),           // 78: custody.v1.Treatments
-	(*OriginComponent)(nil),      // 79: custody.v1.OriginComponent
-	(Model)(0),                   // 80: custody.v1.Model
-	(*BillLine)(nil),             // 81: custody.v1.BillLine
-	(Role)(0),                    // 82: custody.v1.Role
-	(DocumentKind)(0),            // 83: custody.v1.DocumentKind
+	(*PeerState)(nil),            // 58: custody.v1.PeerState
+	(*NodeSettings)(nil),         // 59: custody.v1.NodeSettings
+	(*WitnessStatus)(nil),        // 60: custody.v1.WitnessStatus
+	(*MemberStatus)(nil),         // 61: custody.v1.MemberStatus
+	(*SignedEvent)(nil),          // 62: custody.v1.SignedEvent
+	(*Opening)(nil),              // 63: custody.v1.Opening
+	(RulingOutcome)(0),           // 64: custody.v1.RulingOutcome
+	(OutsideReason)(0),           // 65: custody.v1.OutsideReason
+	(Mode)(0),                    // 66: custody.v1.Mode
+	(*Portion)(nil),              // 67: custody.v1.Portion
+	(*ItemRegister)(nil),         // 68: custody.v1.ItemRegister
+	(*Output)(nil),               // 69: custody.v1.Output
+	(*OutsideId)(nil),            // 70: custody.v1.OutsideId
+	(*Attest)(nil),               // 71: custody.v1.Attest
+	(Material)(0),                // 72: custody.v1.Material
+	(Form)(0),                    // 73: custody.v1.Form
+	(Nature)(0),                  // 74: custody.v1.Nature
+	(Stage)(0),                   // 75: custody.v1.Stage
+	(MassBasis)(0),               // 76: custody.v1.MassBasis
+	(CountBasis)(0),              // 77: custody.v1.CountBasis
+	(*Constituent)(nil),          // 78: custody.v1.Constituent
+	(*Treatments)(nil),           // 79: custody.v1.Treatments
+	(*OriginComponent)(nil),      // 80: custody.v1.OriginComponent
+	(Model)(0),                   // 81: custody.v1.Model
+	(*BillLine)(nil),             // 82: custody.v1.BillLine
+	(Role)(0),                    // 83: custody.v1.Role
+	(DocumentKind)(0),            // 84: custody.v1.DocumentKind
 }
 var file_custody_v1_ledger_proto_depIdxs = []int32{
-	61, // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
-	62, // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
-	0,  // 2: custody.v1.AppendRequest.wait:type_name -> custody.v1.Wait
-	14, // 3: custody.v1.AppendResponse.receipt:type_name -> custody.v1.Receipt
-	10, // 4: custody.v1.AppendResponse.promise:type_name -> custody.v1.Promise
-	6,  // 5: custody.v1.AppendGroupRequest.events:type_name -> custody.v1.AppendRequest
-	0,  // 6: custody.v1.AppendGroupRequest.wait:type_name -> custody.v1.Wait
-	14, // 7: custody.v1.AppendGroupResponse.receipts:type_name -> custody.v1.Receipt
-	6,  // 8: custody.v1.AppendStreamRequest.events:type_name -> custody.v1.AppendRequest
-	14, // 9: custody.v1.AppendStreamResponse.receipts:type_name -> custody.v1.Receipt
-	13, // 10: custody.v1.AppendStreamResponse.failure:type_name -> custody.v1.Failure
-	1,  // 11: custody.v1.Failure.outcome:type_name -> custody.v1.Outcome
-	15, // 12: custody.v1.GetReceiptRequest.consistency:type_name -> custody.v1.Consistency
-	14, // 13: custody.v1.GetReceiptResponse.receipt:type_name -> custody.v1.Receipt
-	16, // 14: custody.v1.GetReceiptResponse.read_at:type_name -> custody.v1.ReadAt
-	2,  // 15: custody.v1.GetReceiptResponse.status:type_name -> custody.v1.ReceiptStatus
-	19, // 16: custody.v1.GetReceiptResponse.dispute_end:type_name -> custody.v1.DisputeEnd
-	63, // 17: custody.v1.DisputeEnd.outcome:type_name -> custody.v1.RulingOutcome
-	15, // 18: custody.v1.GetItemRequest.consistency:type_name -> custody.v1.Consistency
-	32, // 19: custody.v1.GetItemResponse.item:type_name -> custody.v1.ItemView
-	16, // 20: custody.v1.GetItemResponse.read_at:type_name -> custody.v1.ReadAt
-	22, // 21: custody.v1.GetItemResponse.final:type_name -> custody.v1.FinalStatement
-	40, // 22: custody.v1.GetItemResponse.registration:type_name -> custody.v1.RawEntry
-	61, // 23: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
-	23, // 24: custody.v1.FinalStatement.signatures:type_name -> custody.v1.NodeSignature
-	22, // 25: custody.v1.GetAbsenceResponse.absence:type_name -> custody.v1.FinalStatement
-	29, // 26: custody.v1.Holder.outside:type_name -> custody.v1.Outside
-	64, // 27: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
-	65, // 28: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
-	66, // 29: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
-	65, // 30: custody.v1.Term.mode:type_name -> custody.v1.Mode
-	3,  // 31: custody.v1.ItemView.status:type_name -> custody.v1.ItemStatus
-	28, // 32: custody.v1.ItemView.custody:type_name -> custody.v1.Holder
-	36, // 33: custody.v1.ItemView.title:type_name -> custody.v1.Title
-	30, // 34: custody.v1.ItemView.open_offers:type_name -> custody.v1.OpenOffer
-	31, // 35: custody.v1.ItemView.terms:type_name -> custody.v1.Term
-	67, // 36: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
-	35, // 37: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
-	68, // 38: custody.v1.ItemView.output:type_name -> custody.v1.Output
-	69, // 39: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
-	34, // 40: custody.v1.ItemView.news:type_name -> custody.v1.ItemNews
-	67, // 41: custody.v1.ItemView.details:type_name -> custody.v1.ItemRegister
-	33, // 42: custody.v1.ItemView.documents:type_name -> custody.v1.DocumentView
-	70, // 43: custody.v1.DocumentView.document:type_name -> custody.v1.Attest
-	71, // 44: custody.v1.MatterView.material:type_name -> custody.v1.Material
-	72, // 45: custody.v1.MatterView.form:type_name -> custody.v1.Form
-	73, // 46: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
-	74, // 47: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
-	75, // 48: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
-	76, // 49: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
-	77, // 50: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
-	78, // 51: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
-	79, // 52: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
-	80, // 53: custody.v1.MatterView.model:type_name -> custody.v1.Model
-	81, // 54: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
-	28, // 55: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
-	37, // 56: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
-	28, // 57: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
-	15, // 58: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
-	40, // 59: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
-	16, // 60: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
-	69, // 61: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
-	15, // 62: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
-	32, // 63: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
-	16, // 64: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
-	15, // 65: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
-	16, // 66: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
-	69, // 67: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
-	15, // 68: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
-	16, // 69: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
-	15, // 70: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
-	49, // 71: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
-	16, // 72: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
-	82, // 73: custody.v1.PartyView.role:type_name -> custody.v1.Role
-	52, // 74: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
-	53, // 75: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
-	51, // 76: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
-	50, // 77: custody.v1.PartyView.accreditation:type_name -> custody.v1.AccreditationView
-	83, // 78: custody.v1.AccreditationView.kinds:type_name -> custody.v1.DocumentKind
-	40, // 79: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
-	5,  // 80: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
-	60, // 81: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
-	59, // 82: custody.v1.GetStatusResponse.witnesses:type_name -> custody.v1.WitnessStatus
-	4,  // 83: custody.v1.GetStatusResponse.hindrance:type_name -> custody.v1.Hindrance
-	58, // 84: custody.v1.GetStatusResponse.settings:type_name -> custody.v1.NodeSettings
-	6,  // 85: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
-	8,  // 86: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
-	11, // 87: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
-	17, // 88: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
-	20, // 89: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
-	38, // 90: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
-	41, // 91: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
-	43, // 92: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
-	45, // 93: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
-	47, // 94: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
-	24, // 95: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
-	26, // 96: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
-	54, // 97: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
-	56, // 98: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
-	7,  // 99: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
-	9,  // 100: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
-	12, // 101: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
-	18, // 102: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
-	21, // 103: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
-	39, // 104: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
-	42, // 105: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
-	44, // 106: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
-	46, // 107: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
-	48, // 108: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
-	25, // 109: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
-	27, // 110: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
-	55, // 111: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
-	57, // 112: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
-	99, // [99:113] is the sub-list for method output_type
-	85, // [85:99] is the sub-list for method input_type
-	85, // [85:85] is the sub-list for extension type_name
-	85, // [85:85] is the sub-list for extension extendee
-	0,  // [0:85] is the sub-list for field type_name
+	62,  // 0: custody.v1.AppendRequest.event:type_name -> custody.v1.SignedEvent
+	63,  // 1: custody.v1.AppendRequest.openings:type_name -> custody.v1.Opening
+	0,   // 2: custody.v1.AppendRequest.wait:type_name -> custody.v1.Wait
+	14,  // 3: custody.v1.AppendResponse.receipt:type_name -> custody.v1.Receipt
+	10,  // 4: custody.v1.AppendResponse.promise:type_name -> custody.v1.Promise
+	6,   // 5: custody.v1.AppendGroupRequest.events:type_name -> custody.v1.AppendRequest
+	0,   // 6: custody.v1.AppendGroupRequest.wait:type_name -> custody.v1.Wait
+	14,  // 7: custody.v1.AppendGroupResponse.receipts:type_name -> custody.v1.Receipt
+	6,   // 8: custody.v1.AppendStreamRequest.events:type_name -> custody.v1.AppendRequest
+	14,  // 9: custody.v1.AppendStreamResponse.receipts:type_name -> custody.v1.Receipt
+	13,  // 10: custody.v1.AppendStreamResponse.failure:type_name -> custody.v1.Failure
+	1,   // 11: custody.v1.Failure.outcome:type_name -> custody.v1.Outcome
+	15,  // 12: custody.v1.GetReceiptRequest.consistency:type_name -> custody.v1.Consistency
+	14,  // 13: custody.v1.GetReceiptResponse.receipt:type_name -> custody.v1.Receipt
+	16,  // 14: custody.v1.GetReceiptResponse.read_at:type_name -> custody.v1.ReadAt
+	2,   // 15: custody.v1.GetReceiptResponse.status:type_name -> custody.v1.ReceiptStatus
+	19,  // 16: custody.v1.GetReceiptResponse.dispute_end:type_name -> custody.v1.DisputeEnd
+	64,  // 17: custody.v1.DisputeEnd.outcome:type_name -> custody.v1.RulingOutcome
+	15,  // 18: custody.v1.GetItemRequest.consistency:type_name -> custody.v1.Consistency
+	32,  // 19: custody.v1.GetItemResponse.item:type_name -> custody.v1.ItemView
+	16,  // 20: custody.v1.GetItemResponse.read_at:type_name -> custody.v1.ReadAt
+	22,  // 21: custody.v1.GetItemResponse.final:type_name -> custody.v1.FinalStatement
+	40,  // 22: custody.v1.GetItemResponse.registration:type_name -> custody.v1.RawEntry
+	62,  // 23: custody.v1.GetItemResponse.last:type_name -> custody.v1.SignedEvent
+	23,  // 24: custody.v1.FinalStatement.signatures:type_name -> custody.v1.NodeSignature
+	22,  // 25: custody.v1.GetAbsenceResponse.absence:type_name -> custody.v1.FinalStatement
+	29,  // 26: custody.v1.Holder.outside:type_name -> custody.v1.Outside
+	65,  // 27: custody.v1.Outside.reason:type_name -> custody.v1.OutsideReason
+	66,  // 28: custody.v1.OpenOffer.mode:type_name -> custody.v1.Mode
+	67,  // 29: custody.v1.OpenOffer.part:type_name -> custody.v1.Portion
+	66,  // 30: custody.v1.Term.mode:type_name -> custody.v1.Mode
+	3,   // 31: custody.v1.ItemView.status:type_name -> custody.v1.ItemStatus
+	28,  // 32: custody.v1.ItemView.custody:type_name -> custody.v1.Holder
+	36,  // 33: custody.v1.ItemView.title:type_name -> custody.v1.Title
+	30,  // 34: custody.v1.ItemView.open_offers:type_name -> custody.v1.OpenOffer
+	31,  // 35: custody.v1.ItemView.terms:type_name -> custody.v1.Term
+	68,  // 36: custody.v1.ItemView.registration:type_name -> custody.v1.ItemRegister
+	35,  // 37: custody.v1.ItemView.matter:type_name -> custody.v1.MatterView
+	69,  // 38: custody.v1.ItemView.output:type_name -> custody.v1.Output
+	70,  // 39: custody.v1.ItemView.stolen_numbers:type_name -> custody.v1.OutsideId
+	34,  // 40: custody.v1.ItemView.news:type_name -> custody.v1.ItemNews
+	68,  // 41: custody.v1.ItemView.details:type_name -> custody.v1.ItemRegister
+	33,  // 42: custody.v1.ItemView.documents:type_name -> custody.v1.DocumentView
+	71,  // 43: custody.v1.DocumentView.document:type_name -> custody.v1.Attest
+	72,  // 44: custody.v1.MatterView.material:type_name -> custody.v1.Material
+	73,  // 45: custody.v1.MatterView.form:type_name -> custody.v1.Form
+	74,  // 46: custody.v1.MatterView.nature:type_name -> custody.v1.Nature
+	75,  // 47: custody.v1.MatterView.stage:type_name -> custody.v1.Stage
+	76,  // 48: custody.v1.MatterView.basis:type_name -> custody.v1.MassBasis
+	77,  // 49: custody.v1.MatterView.count_basis:type_name -> custody.v1.CountBasis
+	78,  // 50: custody.v1.MatterView.composition:type_name -> custody.v1.Constituent
+	79,  // 51: custody.v1.MatterView.treatments:type_name -> custody.v1.Treatments
+	80,  // 52: custody.v1.MatterView.origin:type_name -> custody.v1.OriginComponent
+	81,  // 53: custody.v1.MatterView.model:type_name -> custody.v1.Model
+	82,  // 54: custody.v1.MatterView.bill:type_name -> custody.v1.BillLine
+	28,  // 55: custody.v1.Title.managing_owner:type_name -> custody.v1.Holder
+	37,  // 56: custody.v1.Title.shares:type_name -> custody.v1.TitleShare
+	28,  // 57: custody.v1.TitleShare.owner:type_name -> custody.v1.Holder
+	15,  // 58: custody.v1.ItemHistoryRequest.consistency:type_name -> custody.v1.Consistency
+	40,  // 59: custody.v1.ItemHistoryResponse.entries:type_name -> custody.v1.RawEntry
+	16,  // 60: custody.v1.ItemHistoryResponse.read_at:type_name -> custody.v1.ReadAt
+	70,  // 61: custody.v1.ListItemsRequest.outside_id:type_name -> custody.v1.OutsideId
+	15,  // 62: custody.v1.ListItemsRequest.consistency:type_name -> custody.v1.Consistency
+	32,  // 63: custody.v1.ListItemsResponse.items:type_name -> custody.v1.ItemView
+	16,  // 64: custody.v1.ListItemsResponse.read_at:type_name -> custody.v1.ReadAt
+	15,  // 65: custody.v1.ListChangedRequest.consistency:type_name -> custody.v1.Consistency
+	16,  // 66: custody.v1.ListChangedResponse.read_at:type_name -> custody.v1.ReadAt
+	70,  // 67: custody.v1.FindClaimRequest.outside_id:type_name -> custody.v1.OutsideId
+	15,  // 68: custody.v1.FindClaimRequest.consistency:type_name -> custody.v1.Consistency
+	16,  // 69: custody.v1.FindClaimResponse.read_at:type_name -> custody.v1.ReadAt
+	15,  // 70: custody.v1.GetPartyRequest.consistency:type_name -> custody.v1.Consistency
+	49,  // 71: custody.v1.GetPartyResponse.party:type_name -> custody.v1.PartyView
+	16,  // 72: custody.v1.GetPartyResponse.read_at:type_name -> custody.v1.ReadAt
+	83,  // 73: custody.v1.PartyView.role:type_name -> custody.v1.Role
+	52,  // 74: custody.v1.PartyView.memberships:type_name -> custody.v1.MembershipView
+	53,  // 75: custody.v1.PartyView.keys:type_name -> custody.v1.KeyView
+	51,  // 76: custody.v1.PartyView.notice:type_name -> custody.v1.NoticeView
+	50,  // 77: custody.v1.PartyView.accreditation:type_name -> custody.v1.AccreditationView
+	84,  // 78: custody.v1.AccreditationView.kinds:type_name -> custody.v1.DocumentKind
+	40,  // 79: custody.v1.WatchResponse.entry:type_name -> custody.v1.RawEntry
+	5,   // 80: custody.v1.GetStatusResponse.state:type_name -> custody.v1.NodeState
+	61,  // 81: custody.v1.GetStatusResponse.members:type_name -> custody.v1.MemberStatus
+	60,  // 82: custody.v1.GetStatusResponse.witnesses:type_name -> custody.v1.WitnessStatus
+	4,   // 83: custody.v1.GetStatusResponse.hindrance:type_name -> custody.v1.Hindrance
+	59,  // 84: custody.v1.GetStatusResponse.settings:type_name -> custody.v1.NodeSettings
+	58,  // 85: custody.v1.GetStatusResponse.peers:type_name -> custody.v1.PeerState
+	6,   // 86: custody.v1.LedgerService.Append:input_type -> custody.v1.AppendRequest
+	8,   // 87: custody.v1.LedgerService.AppendGroup:input_type -> custody.v1.AppendGroupRequest
+	11,  // 88: custody.v1.LedgerService.AppendStream:input_type -> custody.v1.AppendStreamRequest
+	17,  // 89: custody.v1.LedgerService.GetReceipt:input_type -> custody.v1.GetReceiptRequest
+	20,  // 90: custody.v1.LedgerService.GetItem:input_type -> custody.v1.GetItemRequest
+	38,  // 91: custody.v1.LedgerService.ItemHistory:input_type -> custody.v1.ItemHistoryRequest
+	41,  // 92: custody.v1.LedgerService.ListItems:input_type -> custody.v1.ListItemsRequest
+	43,  // 93: custody.v1.LedgerService.ListChanged:input_type -> custody.v1.ListChangedRequest
+	45,  // 94: custody.v1.LedgerService.FindClaim:input_type -> custody.v1.FindClaimRequest
+	47,  // 95: custody.v1.LedgerService.GetParty:input_type -> custody.v1.GetPartyRequest
+	24,  // 96: custody.v1.LedgerService.GetBundle:input_type -> custody.v1.GetBundleRequest
+	26,  // 97: custody.v1.LedgerService.GetAbsence:input_type -> custody.v1.GetAbsenceRequest
+	54,  // 98: custody.v1.LedgerService.Watch:input_type -> custody.v1.WatchRequest
+	56,  // 99: custody.v1.LedgerService.GetStatus:input_type -> custody.v1.GetStatusRequest
+	7,   // 100: custody.v1.LedgerService.Append:output_type -> custody.v1.AppendResponse
+	9,   // 101: custody.v1.LedgerService.AppendGroup:output_type -> custody.v1.AppendGroupResponse
+	12,  // 102: custody.v1.LedgerService.AppendStream:output_type -> custody.v1.AppendStreamResponse
+	18,  // 103: custody.v1.LedgerService.GetReceipt:output_type -> custody.v1.GetReceiptResponse
+	21,  // 104: custody.v1.LedgerService.GetItem:output_type -> custody.v1.GetItemResponse
+	39,  // 105: custody.v1.LedgerService.ItemHistory:output_type -> custody.v1.ItemHistoryResponse
+	42,  // 106: custody.v1.LedgerService.ListItems:output_type -> custody.v1.ListItemsResponse
+	44,  // 107: custody.v1.LedgerService.ListChanged:output_type -> custody.v1.ListChangedResponse
+	46,  // 108: custody.v1.LedgerService.FindClaim:output_type -> custody.v1.FindClaimResponse
+	48,  // 109: custody.v1.LedgerService.GetParty:output_type -> custody.v1.GetPartyResponse
+	25,  // 110: custody.v1.LedgerService.GetBundle:output_type -> custody.v1.GetBundleResponse
+	27,  // 111: custody.v1.LedgerService.GetAbsence:output_type -> custody.v1.GetAbsenceResponse
+	55,  // 112: custody.v1.LedgerService.Watch:output_type -> custody.v1.WatchResponse
+	57,  // 113: custody.v1.LedgerService.GetStatus:output_type -> custody.v1.GetStatusResponse
+	100, // [100:114] is the sub-list for method output_type
+	86,  // [86:100] is the sub-list for method input_type
+	86,  // [86:86] is the sub-list for extension type_name
+	86,  // [86:86] is the sub-list for extension extendee
+	0,   // [0:86] is the sub-list for field type_name
 }
 
 func init() { file_custody_v1_ledger_proto_init() }
@@ -5481,7 +5571,7 @@ func file_custody_v1_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_custody_v1_ledger_proto_rawDesc), len(file_custody_v1_ledger_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   55,
+			NumMessages:   56,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -299,9 +299,9 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// StartService is offered only on the node's socket, and only until the node serves clients.
+// StartService is offered only on the node's socket.
 type StartServiceClient interface {
-	// StopWaiting ends the wait for one peer, for this start only. It does not count as that peer's answer.
+	// StopWaiting ends the wait of a start, or of a running node's signing, for one peer. It does not count as that peer's answer.
 	StopWaiting(ctx context.Context, in *StopWaitingRequest, opts ...grpc.CallOption) (*StopWaitingResponse, error)
 }
 
@@ -327,9 +327,9 @@ func (c *startServiceClient) StopWaiting(ctx context.Context, in *StopWaitingReq
 // All implementations must embed UnimplementedStartServiceServer
 // for forward compatibility.
 //
-// StartService is offered only on the node's socket, and only until the node serves clients.
+// StartService is offered only on the node's socket.
 type StartServiceServer interface {
-	// StopWaiting ends the wait for one peer, for this start only. It does not count as that peer's answer.
+	// StopWaiting ends the wait of a start, or of a running node's signing, for one peer. It does not count as that peer's answer.
 	StopWaiting(context.Context, *StopWaitingRequest) (*StopWaitingResponse, error)
 	mustEmbedUnimplementedStartServiceServer()
 }

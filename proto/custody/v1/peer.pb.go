@@ -599,8 +599,10 @@ type PrepareCosignRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Size  uint64                 `protobuf:"varint,1,opt,name=size,proto3" json:"size,omitempty"`
 	// As in CosignRequest.
-	RaftIndex     uint64 `protobuf:"varint,2,opt,name=raft_index,json=raftIndex,proto3" json:"raft_index,omitempty"`
-	RaftTerm      uint64 `protobuf:"varint,3,opt,name=raft_term,json=raftTerm,proto3" json:"raft_term,omitempty"`
+	RaftIndex uint64 `protobuf:"varint,2,opt,name=raft_index,json=raftIndex,proto3" json:"raft_index,omitempty"`
+	RaftTerm  uint64 `protobuf:"varint,3,opt,name=raft_term,json=raftTerm,proto3" json:"raft_term,omitempty"`
+	// The leader's root at that size. The node stores its head only if it has the same root.
+	Root          []byte `protobuf:"bytes,4,opt,name=root,proto3" json:"root,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -654,6 +656,13 @@ func (x *PrepareCosignRequest) GetRaftTerm() uint64 {
 		return x.RaftTerm
 	}
 	return 0
+}
+
+func (x *PrepareCosignRequest) GetRoot() []byte {
+	if x != nil {
+		return x.Root
+	}
+	return nil
 }
 
 type PrepareCosignResponse struct {
@@ -921,8 +930,12 @@ type HeadsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The head of the caller, whose node id comes from its TLS key. The node notes this head before it answers.
 	Head *ShownHead `protobuf:"bytes,1,opt,name=head,proto3" json:"head,omitempty"`
-	// The answer needs no field but head.
-	HeadOnly      bool `protobuf:"varint,2,opt,name=head_only,json=headOnly,proto3" json:"head_only,omitempty"`
+	// The answer needs no fields but head and ticket.
+	HeadOnly bool `protobuf:"varint,2,opt,name=head_only,json=headOnly,proto3" json:"head_only,omitempty"`
+	// The caller's ticket from this node. The node deletes any other ticket of the caller before it answers.
+	Ticket string `protobuf:"bytes,3,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	// Asks for a new ticket. The node issues one if it too has heard nothing of these nodes for ten seconds.
+	Missing       []string `protobuf:"bytes,4,rep,name=missing,proto3" json:"missing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -971,6 +984,20 @@ func (x *HeadsRequest) GetHeadOnly() bool {
 	return false
 }
 
+func (x *HeadsRequest) GetTicket() string {
+	if x != nil {
+		return x.Ticket
+	}
+	return ""
+}
+
+func (x *HeadsRequest) GetMissing() []string {
+	if x != nil {
+		return x.Missing
+	}
+	return nil
+}
+
 type HeadsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	NowMs uint64                 `protobuf:"varint,1,opt,name=now_ms,json=nowMs,proto3" json:"now_ms,omitempty"`
@@ -984,7 +1011,9 @@ type HeadsResponse struct {
 	// own, larger one.
 	Fork *ForkProof `protobuf:"bytes,5,opt,name=fork,proto3" json:"fork,omitempty"`
 	// The answering node's head.
-	Head          *ShownHead `protobuf:"bytes,6,opt,name=head,proto3" json:"head,omitempty"`
+	Head *ShownHead `protobuf:"bytes,6,opt,name=head,proto3" json:"head,omitempty"`
+	// The ticket that the answering node holds for the caller, if any.
+	Ticket        string `protobuf:"bytes,7,opt,name=ticket,proto3" json:"ticket,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1059,6 +1088,13 @@ func (x *HeadsResponse) GetHead() *ShownHead {
 		return x.Head
 	}
 	return nil
+}
+
+func (x *HeadsResponse) GetTicket() string {
+	if x != nil {
+		return x.Ticket
+	}
+	return ""
 }
 
 // ForkProof shows which root a final history has at a smaller size.
@@ -1722,12 +1758,13 @@ const file_custody_v1_peer_proto_rawDesc = "" +
 	"\x04note\x18\x01 \x01(\fR\x04note\x12\x1d\n" +
 	"\n" +
 	"raft_index\x18\x02 \x01(\x04R\traftIndex\x12\x1b\n" +
-	"\traft_term\x18\x03 \x01(\x04R\braftTerm\"f\n" +
+	"\traft_term\x18\x03 \x01(\x04R\braftTerm\"z\n" +
 	"\x14PrepareCosignRequest\x12\x12\n" +
 	"\x04size\x18\x01 \x01(\x04R\x04size\x12\x1d\n" +
 	"\n" +
 	"raft_index\x18\x02 \x01(\x04R\traftIndex\x12\x1b\n" +
-	"\traft_term\x18\x03 \x01(\x04R\braftTerm\"\x17\n" +
+	"\traft_term\x18\x03 \x01(\x04R\braftTerm\x12\x12\n" +
+	"\x04root\x18\x04 \x01(\fR\x04root\"\x17\n" +
 	"\x15PrepareCosignResponse\"R\n" +
 	"\x0eCosignResponse\x12\x14\n" +
 	"\x05lines\x18\x01 \x01(\fR\x05lines\x12\x18\n" +
@@ -1742,17 +1779,20 @@ const file_custody_v1_peer_proto_rawDesc = "" +
 	"\tShownHead\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\rR\acluster\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\x04R\x04size\x12\x12\n" +
-	"\x04root\x18\x03 \x01(\fR\x04root\"V\n" +
+	"\x04root\x18\x03 \x01(\fR\x04root\"\x88\x01\n" +
 	"\fHeadsRequest\x12)\n" +
 	"\x04head\x18\x01 \x01(\v2\x15.custody.v1.ShownHeadR\x04head\x12\x1b\n" +
-	"\thead_only\x18\x02 \x01(\bR\bheadOnly\"\xba\x01\n" +
+	"\thead_only\x18\x02 \x01(\bR\bheadOnly\x12\x16\n" +
+	"\x06ticket\x18\x03 \x01(\tR\x06ticket\x12\x18\n" +
+	"\amissing\x18\x04 \x03(\tR\amissing\"\xd2\x01\n" +
 	"\rHeadsResponse\x12\x15\n" +
 	"\x06now_ms\x18\x01 \x01(\x04R\x05nowMs\x12\x10\n" +
 	"\x03own\x18\x02 \x01(\fR\x03own\x12\x14\n" +
 	"\x05final\x18\x03 \x01(\fR\x05final\x12\x14\n" +
 	"\x05yours\x18\x04 \x01(\fR\x05yours\x12)\n" +
 	"\x04fork\x18\x05 \x01(\v2\x15.custody.v1.ForkProofR\x04fork\x12)\n" +
-	"\x04head\x18\x06 \x01(\v2\x15.custody.v1.ShownHeadR\x04head\"a\n" +
+	"\x04head\x18\x06 \x01(\v2\x15.custody.v1.ShownHeadR\x04head\x12\x16\n" +
+	"\x06ticket\x18\a \x01(\tR\x06ticket\"a\n" +
 	"\tForkProof\x12\x14\n" +
 	"\x05final\x18\x01 \x01(\fR\x05final\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\x04R\x04size\x12\x12\n" +

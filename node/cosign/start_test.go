@@ -15,19 +15,19 @@ func TestWaitingForAllPeersHasNoTimeLimit(t *testing.T) {
 		defer w.close()
 		n := w.nodes[0]
 		must(t, n.cosigner.Close())
-		n.start(Config{WaitForAllPeers: true})
+		n.start(Config{})
 		w.setCut("node-2", true)
 
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()
-		if err := n.cosigner.Recall(ctx, time.Second); !errors.Is(err, context.DeadlineExceeded) {
+		if err := n.cosigner.Recall(ctx); !errors.Is(err, context.DeadlineExceeded) {
 			t.Fatalf("with a peer down: %v", err)
 		}
 		if missing := n.cosigner.WaitsFor(); !slices.Equal(missing, []string{"node-2"}) {
 			t.Errorf("it waits for %q", missing)
 		}
 		w.setCut("node-2", false)
-		must(t, n.cosigner.Recall(t.Context(), time.Second))
+		must(t, n.cosigner.Recall(t.Context()))
 		if missing := n.cosigner.WaitsFor(); missing != nil {
 			t.Errorf("it still waits for %q", missing)
 		}
@@ -40,15 +40,15 @@ func TestRestoredLeaderIsKnownByItsLogSignature(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		defer w.close()
 		leader, signer := w.nodes[0], w.nodes[1]
-		must(t, signer.cosigner.Recall(t.Context(), time.Second))
+		must(t, signer.cosigner.Recall(t.Context()))
 		w.grow(leader, signer)
 		if response := signer.cosigner.Cosign(t.Context(), leader.id, asking(w, leader.id, 2, rootAt(t, signer, 2))); response.Refusal != "" {
 			t.Fatal(response.Refusal)
 		}
 		must(t, leader.cosigner.Close())
 		leader.size = 1
-		leader.start(Config{WaitForAllPeers: true})
-		if err := leader.cosigner.Recall(t.Context(), time.Second); !errors.Is(err, ErrRolledBack) {
+		leader.start(Config{})
+		if err := leader.cosigner.Recall(t.Context()); !errors.Is(err, ErrRolledBack) {
 			t.Errorf("the restored leader may run: %v", err)
 		}
 	})
@@ -60,14 +60,14 @@ func TestNoSignatureUnderAHistoryThatLacksAPeersHead(t *testing.T) {
 		w := newWorld(t, 3, 2)
 		defer w.close()
 		restored, signer := w.nodes[0], w.nodes[1]
-		must(t, signer.cosigner.Recall(t.Context(), time.Second))
+		must(t, signer.cosigner.Recall(t.Context()))
 		w.grow(signer)
 		if _, err := signer.cosigner.signAlone(2, rootAt(t, signer, 2)); err != nil {
 			t.Fatal(err)
 		}
 		must(t, restored.cosigner.Close())
-		restored.start(Config{WaitForAllPeers: true})
-		must(t, restored.cosigner.Recall(t.Context(), time.Second))
+		restored.start(Config{})
+		must(t, restored.cosigner.Recall(t.Context()))
 		expect := func(what string, size uint64, want error) {
 			t.Helper()
 			if _, err := restored.cosigner.signAlone(size, rootAt(t, restored, size)); !errors.Is(err, want) {
