@@ -300,6 +300,7 @@ func TestANodeThatDiffersIsNoticedAndTheOthersGoOn(t *testing.T) {
 		w.nodes[2].forked = 1
 		w.run(w.nodes...)
 		defer w.close()
+		untilFinal(t, w.nodes[2], 1)
 		w.grow(w.nodes...)
 		untilFinal(t, w.nodes[1], 2)
 		until(t, func() bool { return len(w.nodes[0].files()) > 0 && len(w.nodes[2].files()) > 0 })
@@ -327,6 +328,7 @@ func TestALeaderWithOneEntryMoreIsNoticed(t *testing.T) {
 				leader.forked = forked
 				w.run(w.nodes...)
 				defer w.close()
+				untilFinal(t, leader, 1)
 				w.grow(leader)
 				for range 3 {
 					pass(2 * headsPeriod)
