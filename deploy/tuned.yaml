@@ -31,10 +31,6 @@ peer_addresses:
   node-b: 10.20.0.6:7401
   node-c: 10.20.0.7:7401
 
-# A starting node neither votes nor signs until every other node has answered. With false,
-# a node that is put back from a disk image can sign a second history.
-wait_for_all_peers: true                   # default true
-
 # Cosigners outside the ledger (C2SP tlog-witness) that this node asks, when it
 # leads, to sign every checkpoint. They must know the log keys of all nodes, since
 # whichever leads asks. A checkpoint waits up to witness_wait for them.

@@ -260,6 +260,9 @@ func (n *Node) launch(serve func(listeners) error) (*Node, error) {
 	n.disk.measure()
 	n.logger.Info("ledger", "name", n.genesis.Name, "fingerprint", n.id.Fingerprint())
 	n.warnOfOpenReads()
+	if !n.config.WaitForAllPeers {
+		n.logger.Warn(config.WaitSettingAdvice)
+	}
 	started := make(chan error, 1)
 	go func() {
 		defer close(n.opened)
@@ -533,7 +536,7 @@ func (n *Node) startAPI(identity *identity.Identity, genesis []byte, folder data
 	config.Clock = clock
 	config.Association, config.Joining = n.association, n.openJoining(genesis, clock)
 	config.Mail = n.openMail(clock)
-	config.Operations = operations{n, clock}
+	config.Operations, config.StopWaiting = operations{n, clock}, n.stopWaiting
 	config.Finality, config.WantFinal = n.Replica(), cosigner.Want
 	config.Signer, config.StatementSigner = cosigner, cosigner
 	config.AdvisorySigner = cosigner

@@ -64,11 +64,11 @@ func waitingReason(missing []string) string {
 		"if a peer stays away, `custodyd stop-waiting` ends the wait"
 }
 
-// stopWaiting ends the wait of the start or of the signing for one peer, and reports whether there was such a wait.
-func (n *Node) stopWaiting(peer string) bool {
+// stopWaiting is the node's api.StopWaitingFunc. It ends the wait of the start or of the signing.
+func (n *Node) stopWaiting(peer string) (ended bool, waitsFor []string) {
 	cosigner := n.cosigner.Load()
 	if cosigner == nil {
-		return false
+		return false, nil
 	}
 	ended, err := cosigner.StopWaiting(peer)
 	if err != nil {
@@ -77,7 +77,10 @@ func (n *Node) stopWaiting(peer string) bool {
 	if ended {
 		n.logger.Warn("the operator has ended the wait for a peer", "peer", peer)
 	}
-	return ended
+	if waitsFor = cosigner.WaitsFor(); len(waitsFor) == 0 {
+		waitsFor = cosigner.SigningWaitsFor()
+	}
+	return ended, waitsFor
 }
 
 // attendWait runs until ctx ends, while the start may be waiting for peers. It tells the operator whom the node waits

@@ -69,6 +69,18 @@ func TestAllObserversAgreeInIncidents(t *testing.T) {
 		sure(0, node.WaitSize(t.Context(), sure(b.Status(t.Context())).Size))
 	}
 	serving, silent, leaderless := health.Node{State: health.Serving}, health.Node{State: health.Unreachable}, health.Node{State: health.NoLeader}
+	mayRestart := func(node *localnet.Node) bool {
+		_, err := node.Custodyd(t.Context(), "status", "--check-restart", "-c", node.ConfigPath())
+		return err == nil
+	}
+	awaitRestart := func(node *localnet.Node) {
+		end := time.Now().Add(2 * time.Minute)
+		for tick := time.Tick(time.Second); !mayRestart(node); <-tick {
+			if time.Now().After(end) {
+				t.Fatalf("--check-restart still forbids a restart of %s", node.Member.Node)
+			}
+		}
+	}
 	waitsForC := health.Node{State: health.Waiting, WaitsFor: []string{c.Member.Node}}
 
 	for _, incident := range []struct {
@@ -79,9 +91,11 @@ func TestAllObserversAgreeInIncidents(t *testing.T) {
 		firstMayRestart bool
 	}{
 		{"all run", func() {}, []health.Node{serving, serving, serving}, health.FinalityWorks, true},
-		{"one is away", c.Kill, []health.Node{serving, serving, silent}, health.FinalityWorks, false},
-		{"another restarts meanwhile", func() {
+		{"two fail together", func() {
 			b.Kill()
+			c.Kill()
+		}, []health.Node{leaderless, silent, silent}, health.Halted, false},
+		{"one of them returns", func() {
 			sure(0, b.Start())
 		}, []health.Node{leaderless, waitsForC, silent}, health.Halted, false},
 		{"its dealer is not kept waiting", func() {
@@ -97,9 +111,10 @@ func TestAllObserversAgreeInIncidents(t *testing.T) {
 			}
 			custodydOf(t, b, "stop-waiting", c.Member.Node, "-c", b.ConfigPath())
 			dealer.registers("D-2", "--carat 2.05 --nature natural --wait final")
-		}, []health.Node{serving, serving, silent}, health.FinalityWorks, false},
+			awaitRestart(b) // which needs a ticket
+		}, []health.Node{serving, serving, silent}, health.FinalityWorks, true},
 		{"two are down", b.Kill, []health.Node{leaderless, silent, silent}, health.Halted, false},
-		{"the next start waits again", func() { sure(0, b.Start()) }, []health.Node{leaderless, waitsForC, silent}, health.Halted, false},
+		{"the next start has a ticket", func() { sure(0, b.Start()) }, []health.Node{serving, serving, silent}, health.FinalityWorks, true},
 		{"the absent one returns", func() { sure(0, c.Start()) }, []health.Node{serving, serving, serving}, health.FinalityWorks, true},
 		{"one starts on a forked folder", func() {
 			c.Kill()
@@ -118,8 +133,10 @@ func TestAllObserversAgreeInIncidents(t *testing.T) {
 				t.Fatalf("%s: expected %s with %s, but %s", incident.name, fmt.Sprint(incident.nodes), incident.finality, wrong)
 			}
 		}
-		if out, err := a.Custodyd(t.Context(), "status", "--check-restart", "-c", a.ConfigPath()); (err == nil) != incident.firstMayRestart {
-			t.Errorf("%s: --check-restart: %v\n%s", incident.name, err, out)
+		if incident.firstMayRestart {
+			awaitRestart(a)
+		} else if mayRestart(a) {
+			t.Errorf("%s: --check-restart allows a restart", incident.name)
 		}
 	}
 }

@@ -40,8 +40,9 @@ of --address. It exits with 1 if one of them does not answer clients. When one h
 answered, the others have a second left, or --timeout if you say it.
 
 With --check-restart it asks all nodes, and exits with 0 only if the node on this machine
-can be restarted now: it would not wait for an absent peer, and the ledger does not need
-it because another node is missing.
+can be restarted now: it would not wait for an absent peer, and no peer is about to come
+back that would keep trade going meanwhile. Beside an absent peer, trade may pause during
+the restart, and then resumes by itself.
 
 With --all it asks all members that the named nodes know. --genesis finds today's
 members through the founders, and through the node whose custodyd.yaml is beside the
@@ -119,7 +120,7 @@ func (s *statusRequest) once(ctx context.Context, w, advice io.Writer) (err erro
 		if own < 0 {
 			return fmt.Errorf("--check-restart: %s cannot be read; run this command as the node's user", s.own.DataDir)
 		}
-		if cluster.Nodes[own].Restart == health.RestartSafe {
+		if cluster.Nodes[own].MayRestart() {
 			return nil
 		}
 		return errReported
@@ -220,7 +221,7 @@ func (s *statusRequest) readOwnFiles() *health.Files {
 	if err != nil {
 		return nil
 	}
-	files := &health.Files{WaitForAllPeers: s.own.WaitForAllPeers}
+	files := new(health.Files)
 	_, isMember := ledger.Policy{Nodes: s.survey.Members.Nodes()}.Node(s.ownID)
 	switch {
 	case stop.IsFork():

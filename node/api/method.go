@@ -87,6 +87,9 @@ var methods = map[string]method{
 	custodyv1.OperationsService_NameMember_FullMethodName:         {shows: access.Requests},
 	custodyv1.OperationsService_SendInvitation_FullMethodName:     {shows: access.Requests},
 
+	// Registered only with Config.StopWaiting. It refuses every caller but the operator.
+	custodyv1.StartService_StopWaiting_FullMethodName: {shows: access.Public, anyRules: true},
+
 	// Registered only with Config.Mail.
 	custodyv1.MailService_GetNoticeAddress_FullMethodName:  {shows: access.Mail},
 	custodyv1.MailService_SetNoticeAddress_FullMethodName:  {shows: access.Mail, stores: true},

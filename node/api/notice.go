@@ -25,16 +25,14 @@ type NoticeConfig struct {
 	// Choose gives the key to show at a handshake.
 	Choose func() *tls.Certificate
 	// Status describes the node, and says why it does not serve.
-	Status func() *custodyv1.GetStatusResponse
-	// StopWaiting ends the start's wait for a peer, and reports whether the start was waiting for that peer.
-	StopWaiting    func(peer string) bool
+	Status         func() *custodyv1.GetStatusResponse
+	StopWaiting    StopWaitingFunc
 	ConnectionsMax int
 }
 
 // Notice takes the place of a Server while a node cannot run one: during the start, and after a fork. It refuses
 // every call at once and says why, so that no client waits for an answer that will not come.
 type Notice struct {
-	custodyv1.UnimplementedStartServiceServer
 	config NoticeConfig
 	grpc   *grpc.Server
 }
@@ -59,7 +57,7 @@ func NewNotice(config NoticeConfig) *Notice {
 		notServing.SetServingStatus(service, healthv1.HealthCheckResponse_NOT_SERVING)
 	}
 	healthv1.RegisterHealthServer(n.grpc, notServing)
-	custodyv1.RegisterStartServiceServer(n.grpc, n)
+	custodyv1.RegisterStartServiceServer(n.grpc, startService{stopWaiting: config.StopWaiting})
 	return n
 }
 
@@ -89,19 +87,4 @@ func (n *Notice) refusal() *fault {
 		f.message = fmt.Sprintf("node %s is starting", status.NodeId)
 	}
 	return f
-}
-
-// StopWaiting implements custodyv1.StartServiceServer.
-func (n *Notice) StopWaiting(ctx context.Context, request *custodyv1.StopWaitingRequest) (*custodyv1.StopWaitingResponse, error) {
-	if !overSocket(ctx) {
-		return nil, &fault{code: codes.PermissionDenied, reason: contract.ReasonNotPermitted, message: "only the node's operator ends a wait, on the node's own machine"}
-	}
-	if !n.config.StopWaiting(request.Peer) {
-		message := fmt.Sprintf("the node is not waiting for %.40q", request.Peer)
-		if waitsFor := n.config.Status().WaitsFor; len(waitsFor) > 0 {
-			message += ", but for " + strings.Join(waitsFor, ", ")
-		}
-		return nil, invalid(contract.ReasonInvalidArgument, "peer", message)
-	}
-	return &custodyv1.StopWaitingResponse{WaitsFor: n.config.Status().WaitsFor}, nil
 }

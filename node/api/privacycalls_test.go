@@ -194,7 +194,7 @@ func readMethods() (methods []readMethod, err error) {
 	protoregistry.GlobalFiles.RangeFilesByPackage("custody.v1", func(file protoreflect.FileDescriptor) bool {
 		for i := range file.Services().Len() {
 			service := file.Services().Get(i)
-			if service.Name() == "StartService" { // only a Notice offers it, which reads no trade
+			if service.Name() == "StartService" { // it serves only the operator, and reads no trade
 				continue
 			}
 			if strings.Contains(string(service.Name()), "Peer") { // only nodes reach the peer port

@@ -109,6 +109,8 @@ type Config struct {
 	Joining custodyv1.JoinServiceServer
 	// Operations reports on backups, the public site and e-mail. Default: OperationsService is not offered.
 	Operations Operations
+	// StopWaiting serves the operator whose node cosigns nothing without a silent peer. Default: StartService is not offered.
+	StopWaiting StopWaitingFunc
 	// Reads is the record of reads beyond a caller's own trade. Default: none is kept.
 	Reads *readlog.Log
 	// Members notes the calls of the association's own members. Default: they are not noted.
@@ -283,6 +285,9 @@ func New(config Config, backend Backend) (*Server, error) {
 	}
 	if config.Operations != nil {
 		custodyv1.RegisterOperationsServiceServer(s.guard, operationsService{operations: config.Operations, node: s.service})
+	}
+	if config.StopWaiting != nil {
+		custodyv1.RegisterStartServiceServer(s.guard, startService{stopWaiting: config.StopWaiting})
 	}
 	if config.Mail != nil {
 		custodyv1.RegisterMailServiceServer(s.guard, mailService{Mail: *config.Mail, node: s.service})

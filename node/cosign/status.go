@@ -49,11 +49,14 @@ func (s *Cosigner) Describe(response *custodyv1.GetStatusResponse) {
 
 // PeerState says which peers this node reaches and needs. It may be called before Run.
 func (s *Cosigner) PeerState() *custodyv1.PeerState {
-	members := s.members()
+	members, holders := s.members(), slices.Sorted(maps.Keys(s.saved.get().Own))
+	if slices.ContainsFunc(holders, s.config.IsSetAside) {
+		holders = nil // a start does not rely on them
+	}
 	return &custodyv1.PeerState{
 		Unreachable:   slices.DeleteFunc(s.comparedNodes(members), func(node string) bool { return !s.isUnreachable(node) }),
 		Needed:        uint32(s.answersNeeded(members)),
-		TicketHolders: slices.Sorted(maps.Keys(s.saved.get().Own)),
+		TicketHolders: holders,
 		BoundTo:       s.holders(),
 	}
 }

@@ -20,7 +20,7 @@ import (
 // Suppose that C is away, and A and B go on. A gets a ticket from B, its holder. From then on, A cosigns only heads that
 // B has shown. As long as B still holds that ticket, B therefore knows all that A has signed, and A can start on B's word.
 //
-// Section 10 of the specification has the rules, and model/cosigning.pml checks them.
+// Section 10 of the specification has the rules.
 
 const (
 	// missedAfter is how long a peer must have been silent before the other nodes give each other tickets.
@@ -132,7 +132,7 @@ func (s *Cosigner) answerTicket(caller string, request *custodyv1.HeadsRequest) 
 	switch {
 	case held != "" && held == request.GetTicket():
 		ticket = held
-	case s.missesAll(request.GetMissing()):
+	case s.missesAll(request.GetMissing()) && s.ledger.Live() == nil: // a holder that cannot cosign would only bind the caller
 		ticket = rand.Text()
 	}
 	if ticket == held {

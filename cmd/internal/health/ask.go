@@ -38,8 +38,7 @@ type Report struct {
 
 // Files is what the files of a node say, whether it runs or not.
 type Files struct {
-	WaitForAllPeers bool
-	State           State // Forked, OldCopy, Removed, or empty
+	State State // Forked, OldCopy, Removed, or empty
 }
 
 func (r Report) hears(node string) bool {

@@ -49,7 +49,9 @@ type Restart string
 // The verdicts on a restart.
 const (
 	RestartSafe Restart = "safe"
-	// RestartWouldWait means that the start would wait for Node.RestartNeeds, or may, if the node does not tell its setting.
+	// RestartWouldPause means that trade stops during the restart, because Node.RestartNeeds are away, and then resumes.
+	RestartWouldPause Restart = "would-pause"
+	// RestartWouldWait means that the start would wait for Node.RestartNeeds, or may, if the node does not answer.
 	RestartWouldWait Restart = "would-wait"
 	// RestartWouldHalt means that the other nodes cannot go on without this one before Node.RestartNeeds serve again.
 	RestartWouldHalt Restart = "would-halt"
@@ -75,8 +77,6 @@ type Node struct {
 	WaitsFor    []string `json:"waits_for,omitempty"`
 	Reasons     []string `json:"reasons,omitempty"`
 	FinalSize   uint64   `json:"final_size,omitempty"`
-	// WaitForAllPeers is nil if the node does not tell.
-	WaitForAllPeers *bool `json:"wait_for_all_peers,omitempty"`
 	// Restart is empty unless every member was asked.
 	Restart      Restart  `json:"restart,omitempty"`
 	RestartNeeds []string `json:"restart_needs,omitempty"`
@@ -124,12 +124,6 @@ func assessNode(members ledger.Policy, report Report) Node {
 	member, _ := members.Node(report.Node)
 	status := report.Status
 	node := Node{ID: report.Node, Address: Printable(report.Address), Association: member.Association, State: stateOf(report), FinalSize: status.GetFinalSize(), Report: report}
-	if settings := status.GetSettings(); settings != nil {
-		node.WaitForAllPeers = &settings.WaitForAllPeers
-	}
-	if report.Files != nil {
-		node.WaitForAllPeers = &report.Files.WaitForAllPeers // the next start reads the file
-	}
 	switch node.State {
 	case Waiting:
 		node.WaitsFor = printableAll(status.WaitsFor)
@@ -211,13 +205,20 @@ func (n Node) hasAlarm(kinds ...string) bool {
 
 func (n Node) serves() bool { return n.State == Serving }
 
-func (n Node) signs() bool { return n.serves() && !n.hasAlarm("recall", "not_signing", "head_blocks") }
+func (n Node) refusesToSign() bool {
+	return n.hasAlarm("recall", "not_signing", "head_blocks", "holder_silent")
+}
+
+func (n Node) signs() bool { return n.serves() && !n.refusesToSign() }
+
+// MayRestart reports whether the node would come back by itself, and no moment soon would be better for its restart.
+func (n Node) MayRestart() bool { return n.Restart == RestartSafe || n.Restart == RestartWouldPause }
 
 // signsNow also counts a follower that only cannot call its leader: that leader still sends it entries and requests.
 func (c Cluster) signsNow(n Node) bool {
 	leader := c.Node(n.Report.Status.GetLeaderNodeId())
 	followsServingLeader := n.State == NotReady && leader != nil && leader.serves()
-	return n.signs() || followsServingLeader && !n.hasAlarm("recall", "not_signing", "head_blocks", "stuck", "disk_full")
+	return n.signs() || followsServingLeader && !n.refusesToSign() && !n.hasAlarm("stuck", "disk_full")
 }
 
 func (c Cluster) finality() Finality {
@@ -252,14 +253,33 @@ func (c Cluster) restart(node Node, needed int) (verdict Restart, needs []string
 	others := func(meets func(Node) bool) []string {
 		return c.members(func(n Node) bool { return n.ID != node.ID && meets(n) })
 	}
-	mayWait := node.WaitForAllPeers == nil || *node.WaitForAllPeers
-	if absent := others(func(n Node) bool { return n.State == Unreachable || n.State == Forked }); mayWait && len(absent) > 0 {
+	peers := node.Report.Status.GetPeers()
+	absent := others(func(n Node) bool {
+		return n.State == Unreachable || n.State == Forked || slices.Contains(peers.GetUnreachable(), n.ID)
+	})
+	present := others(func(n Node) bool { return !slices.Contains(absent, n.ID) })
+	if len(absent) > 0 && !startsWith(peers, present) {
 		return RestartWouldWait, absent
 	}
 	// A ledger that needs all its nodes pauses during any restart, so for that ledger no later moment is safer.
 	missing := others(func(n Node) bool { return !n.signs() })
-	if node.serves() && len(missing) > 0 && len(others(Node.signs)) < needed {
-		return RestartWouldHalt, missing
+	signers := len(others(Node.signs))
+	switch {
+	case !node.serves() || len(missing) == 0 || signers >= needed:
+		return RestartSafe, nil
+	case slices.Equal(missing, absent) && signers+1 >= needed:
+		return RestartWouldPause, absent
 	}
-	return RestartSafe, nil
+	return RestartWouldHalt, missing
+}
+
+// startsWith reports whether the answers of some of its peers are enough for a node's start. A node that does not
+// describe its peers may need all of them.
+func startsWith(peers *custodyv1.PeerState, present []string) bool {
+	if peers == nil {
+		return false
+	}
+	isAbsent := func(holder string) bool { return !slices.Contains(present, holder) }
+	hasAllHolders := len(peers.TicketHolders) > 0 && !slices.ContainsFunc(peers.TicketHolders, isAbsent)
+	return hasAllHolders || len(present) >= int(peers.Needed)
 }

@@ -17,7 +17,6 @@ func silent(r *Report) { r.Status, r.Progress, r.Err = nil, nil, errors.New("con
 func leaderless(r *Report) {
 	r.Status.LeaderNodeId, r.Status.NotReady = "", []string{"no leader is known"}
 }
-func settingOff(r *Report) { r.Status.Settings.WaitForAllPeers = false }
 func fetching(r *Report)   { r.Status.State = custodyv1.NodeState_NODE_STATE_CATCHING_UP }
 func voteless(r *Report)   { r.Status.Members[0].Voter = false }
 func firewalled(r *Report) { r.Status.NotReady = []string{"cannot call leader a"} }
@@ -27,7 +26,17 @@ func diskFull(r *Report) {
 	alarm("disk_full")(r)
 }
 
-func earlierRelease(r *Report) { r.Status.Settings, r.Status.NotReady = nil, nil }
+func earlierRelease(r *Report) { r.Status.Peers = nil }
+
+func tickets(holders ...string) change {
+	return func(r *Report) { r.Status.Peers.TicketHolders = holders }
+}
+
+func needs(peers uint32) change { return func(r *Report) { r.Status.Peers.Needed = peers } }
+
+func cannotReach(peers ...string) change {
+	return func(r *Report) { r.Status.Peers.Unreachable = peers }
+}
 
 func replaced(r *Report) {
 	leaderless(r)
@@ -37,7 +46,7 @@ func replaced(r *Report) {
 func refuses(hindrance custodyv1.Hindrance, waitsFor ...string) change {
 	return func(r *Report) {
 		r.Err, r.Progress = errors.New("refused"), nil
-		r.Status = &custodyv1.GetStatusResponse{Hindrance: hindrance, WaitsFor: waitsFor, Settings: &custodyv1.NodeSettings{WaitForAllPeers: true}}
+		r.Status = &custodyv1.GetStatusResponse{Hindrance: hindrance, WaitsFor: waitsFor}
 	}
 }
 
@@ -68,7 +77,7 @@ func assessed(quorum int, changes ...change) Cluster {
 		id := string(rune('a' + i))
 		members.Nodes = append(members.Nodes, ledger.PolicyNode{ID: id, Association: id + ".example.org"})
 		report := Report{Node: id, Progress: &custodyv1.GetProgressResponse{RulesVersion: 5}, Status: &custodyv1.GetStatusResponse{
-			NodeId: id, ServerId: id + "#1", LeaderNodeId: "a", Settings: &custodyv1.NodeSettings{WaitForAllPeers: true},
+			NodeId: id, ServerId: id + "#1", LeaderNodeId: "a", Peers: &custodyv1.PeerState{Needed: uint32(len(changes) - 1)},
 			Members: []*custodyv1.MemberStatus{{NodeId: id, ServerId: id + "#1", Voter: true}},
 		}}
 		change(&report)
@@ -87,18 +96,24 @@ func TestIncidents(t *testing.T) {
 		finality     Finality
 		firstRestart Restart
 	}{
-		"all serve":           {assessed(2, serving, serving, serving), []State{Serving, Serving, Serving}, FinalityWorks, RestartSafe},
-		"a single node":       {assessed(1, serving), []State{Serving}, FinalityWorks, RestartSafe},
-		"all must sign":       {assessed(3, serving, serving, serving), []State{Serving, Serving, Serving}, FinalityWorks, RestartSafe},
-		"one is away":         {assessed(2, serving, serving, silent), []State{Serving, Serving, Unreachable}, FinalityWorks, RestartWouldWait},
-		"away, setting off":   {assessed(2, settingOff, serving, silent), []State{Serving, Serving, Unreachable}, FinalityWorks, RestartWouldHalt},
-		"away, release 0.7.0": {assessed(2, earlierRelease, serving, silent), []State{Serving, Serving, Unreachable}, FinalityWorks, RestartWouldWait},
+		"all serve":             {assessed(2, serving, serving, serving), []State{Serving, Serving, Serving}, FinalityWorks, RestartSafe},
+		"a single node":         {assessed(1, serving), []State{Serving}, FinalityWorks, RestartSafe},
+		"all must sign":         {assessed(3, serving, serving, serving), []State{Serving, Serving, Serving}, FinalityWorks, RestartSafe},
+		"one is away":           {assessed(2, serving, serving, silent), []State{Serving, Serving, Unreachable}, FinalityWorks, RestartWouldWait},
+		"away, a ticket":        {assessed(2, tickets("b"), serving, silent), []State{Serving, Serving, Unreachable}, FinalityWorks, RestartWouldPause},
+		"the holder is away":    {assessed(2, both(tickets("b"), alarm("holder_silent")), silent, serving), []State{Serving, Unreachable, Serving}, TooFewSigners, RestartWouldWait},
+		"the holder catches up": {assessed(2, tickets("b"), fetching, silent), []State{Serving, CatchingUp, Unreachable}, TooFewSigners, RestartWouldHalt},
+		"one link is broken":    {assessed(2, cannotReach("c"), serving, serving), []State{Serving, Serving, Serving}, FinalityWorks, RestartWouldWait},
+		"one of four is away": {
+			assessed(3, needs(2), serving, serving, silent), []State{Serving, Serving, Serving, Unreachable}, FinalityWorks, RestartWouldPause,
+		},
+		"away, release 0.9.0": {assessed(2, earlierRelease, serving, silent), []State{Serving, Serving, Unreachable}, FinalityWorks, RestartWouldWait},
 		"away, all must sign": {assessed(3, serving, serving, silent), []State{Serving, Serving, Unreachable}, TooFewSigners, RestartWouldWait},
 		"one of five is away": {
-			assessed(3, settingOff, serving, serving, serving, silent), []State{Serving, Serving, Serving, Serving, Unreachable}, FinalityWorks, RestartSafe,
+			assessed(3, tickets("b", "c", "d"), serving, serving, serving, silent), []State{Serving, Serving, Serving, Serving, Unreachable}, FinalityWorks, RestartSafe,
 		},
-		"the file turns the setting on": {
-			assessed(3, both(settingOff, files(Files{WaitForAllPeers: true})), serving, serving, serving, silent),
+		"one of five is away, no tickets yet": {
+			assessed(3, serving, serving, serving, serving, silent),
 			[]State{Serving, Serving, Serving, Serving, Unreachable}, FinalityWorks, RestartWouldWait,
 		},
 		"two are down":       {assessed(2, leaderless, silent, silent), []State{NoLeader, Unreachable, Unreachable}, Halted, RestartWouldWait},

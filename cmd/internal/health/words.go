@@ -123,9 +123,11 @@ func (n Node) RestartText() string {
 	switch n.Restart {
 	case RestartSafe:
 		return fmt.Sprintf("A restart of %s is safe now.", n.Name())
+	case RestartWouldPause:
+		return fmt.Sprintf("A restart of %s is possible now: without %s, trade pauses meanwhile, and then resumes by itself.", n.Name(), list(n.RestartNeeds))
 	case RestartWouldWait:
-		if n.WaitForAllPeers == nil {
-			return fmt.Sprintf(unsafe+"if it has wait_for_all_peers on, it would wait for %s.", n.Name(), list(n.RestartNeeds))
+		if n.Report.Status == nil {
+			return fmt.Sprintf(unsafe+"unless it has tickets, it would wait for %s.", n.Name(), list(n.RestartNeeds))
 		}
 		return fmt.Sprintf(unsafe+"it would serve nobody until it has heard from %s.", n.Name(), list(n.RestartNeeds))
 	case RestartWouldHalt:
@@ -143,6 +145,8 @@ func (n Node) RestartLabel() string {
 		return "-" // whoever can start it should
 	case n.Restart == RestartSafe:
 		return "safe"
+	case n.Restart == RestartWouldPause:
+		return "pauses trade"
 	}
 	return "not now"
 }

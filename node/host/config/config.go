@@ -66,9 +66,7 @@ type Config struct {
 	// PeerAddresses replaces the addresses that the genesis gives for other
 	// nodes, by node id.
 	PeerAddresses map[string]string `yaml:"peer_addresses"`
-	// WaitForAllPeers keeps a starting node from voting and signing until every other node has said what it holds
-	// of this node's signatures. Without it, a node that was restored from an image while a peer is down can make a
-	// second history final. With it, every start needs every peer. Default: true.
+	// WaitForAllPeers has no effect. A file that sets it to false still loads, and gets WaitSettingAdvice.
 	WaitForAllPeers bool `yaml:"wait_for_all_peers"`
 
 	// Witnesses are cosigners outside the ledger (C2SP tlog-witness) that this node
@@ -162,6 +160,10 @@ type Limits struct {
 	// entries, capped at a quarter of the disk. With 0 it writes until a write fails.
 	DiskReserveBytes int64 `yaml:"disk_reserve_bytes"`
 }
+
+// WaitSettingAdvice is the warning about a file with "wait_for_all_peers: false".
+const WaitSettingAdvice = "wait_for_all_peers: false has no effect any more; remove the line, " +
+	"and read \"A node that waits for a peer\" in docs/association/runbook.md"
 
 // Default gives a configuration with everything that has a default.
 func Default() Config {

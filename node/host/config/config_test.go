@@ -259,7 +259,7 @@ func TestExamplesOfDeploy(t *testing.T) {
 			field := of.Field(i)
 			key := field.Tag.Get("yaml")
 			switch {
-			case key == "", key == "old_metric_names": // that key has no effect
+			case key == "", key == "old_metric_names", key == "wait_for_all_peers": // those keys have no effect
 			case said[prefix+key] == 0:
 				t.Errorf("tuned.yaml does not have %s%s", prefix, key)
 			case field.Type.Kind() == reflect.Struct:

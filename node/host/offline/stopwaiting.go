@@ -38,7 +38,7 @@ func StopWaiting(ctx context.Context, config config.Config, peer string) (waitsF
 	switch failure := status.Convert(err); failure.Code() {
 	case codes.OK:
 		return response.WaitsFor, nil
-	case codes.Unimplemented:
+	case codes.Unimplemented: // a read-only follower
 		return nil, errors.New("the node is not waiting for any peer")
 	case codes.InvalidArgument:
 		return nil, errors.New(failure.Message())

@@ -48,6 +48,7 @@ func Examine(ctx context.Context, configPath string, timeout time.Duration) []Fi
 	}
 	e := &examination{config: config, timeout: timeout}
 	e.checkReads()
+	e.checkWaitSetting()
 	sync := e.checkDisk()
 	if e.setup, err = offline.Inspect(config); err != nil {
 		e.add("certificate", Problem, "%v", err)
@@ -81,4 +82,10 @@ func rounded(d time.Duration) time.Duration {
 		return d.Round(10 * time.Microsecond)
 	}
 	return d.Round(time.Millisecond)
+}
+
+func (e *examination) checkWaitSetting() {
+	if !e.config.WaitForAllPeers {
+		e.add("config", Warning, "%s", config.WaitSettingAdvice)
+	}
 }
