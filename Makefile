@@ -147,6 +147,10 @@ test-race: ## run the concurrent tests with the race detector
 race-cache:
 	@GO=$(GO) scripts/race.sh list -export -test $(RACE_PACKAGES) >/dev/null
 
+.PHONY: model
+model: ## have Spin check the models of the rules for cosigning; needs spin and a C compiler
+	@scripts/model/check.sh
+
 windows-test: ## run a dealer's day with custody.exe; needs Wine
 	@GO=$(GO) scripts/windows.sh
 

@@ -20,7 +20,7 @@ import (
 // Suppose that C is away, and A and B go on. A gets a ticket from B, its holder. From then on, A cosigns only heads that
 // B has shown. As long as B still holds that ticket, B therefore knows all that A has signed, and A can start on B's word.
 //
-// Section 10 of the specification has the rules.
+// Section 10 of the specification has the rules, and the models in scripts/model check them.
 
 const (
 	// missedAfter is how long a peer must have been silent before the other nodes give each other tickets.
