@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"slices"
 	"time"
@@ -38,6 +39,9 @@ func (f Founding) Genesis(parts []Part) ([]byte, error) {
 		genesis.Quorum = uint32(len(parts)/2 + 1)
 	}
 	for _, part := range parts {
+		if err := checkReachable(part.Node); err != nil {
+			return nil, err
+		}
 		genesis.Associations = append(genesis.Associations, part.Association)
 		genesis.Nodes = append(genesis.Nodes, part.Node)
 	}
@@ -64,6 +68,17 @@ func chooseRules(genesis *ledger.Genesis, parts []Part) error {
 	}
 	if genesis.RulesVersion > ledger.RulesVersion1 {
 		genesis.Format = ledger.GenesisFormat2
+	}
+	return nil
+}
+
+// checkReachable refuses an address at which a node can listen, but which leads no other machine to that node.
+func checkReachable(node ledger.Node) error {
+	for _, address := range []string{node.PeerAddress, node.ClientAddress} {
+		parsed, err := netip.ParseAddrPort(address)
+		if ip := parsed.Addr().Unmap(); err == nil && (ip.IsUnspecified() || ip.IsMulticast()) {
+			return fmt.Errorf("%w: no other machine can reach node %s at %s; give the host name or address by which others call it", ledger.ErrGenesis, node.ID, address)
+		}
 	}
 	return nil
 }

@@ -176,6 +176,15 @@ func TestGenesisDoesNotDependOnOrder(t *testing.T) {
 	if _, err := NewGenesis("ledger.example.org/trade", at, 0, same); err == nil || !strings.Contains(err.Error(), "peer address") {
 		t.Errorf("one peer address for two nodes: %v", err)
 	}
+	for _, address := range []string{"0.0.0.0:7401", "[::]:7401", "[::ffff:0.0.0.0]:7401", "224.0.0.1:7401"} {
+		asPeer, asClient := parts[0], parts[0]
+		asPeer.Node.PeerAddress, asClient.Node.ClientAddress = address, address
+		for _, part := range []Part{asPeer, asClient} {
+			if _, err := NewGenesis("ledger.example.org/trade", at, 0, []Part{part}); !errors.Is(err, ledger.ErrGenesis) || !strings.Contains(err.Error(), "no other machine") {
+				t.Errorf("a node at %s: %v", address, err)
+			}
+		}
+	}
 	if _, err := NewGenesis("ledger.example.org/trade", at, 1, parts); !errors.Is(err, ledger.ErrGenesis) {
 		t.Errorf("a quorum below a majority: %v", err)
 	}
