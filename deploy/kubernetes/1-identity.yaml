@@ -25,7 +25,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: keys
-          image: localhost/custodyledger:current
+          image: localhost/custodyledger:VERSION
           args: # made up; put in your own
             - init
             - node
@@ -41,7 +41,7 @@ spec:
             - {name: state, mountPath: /var/lib/custodyd}
       containers:
         - name: part
-          image: localhost/custodyledger:current
+          image: localhost/custodyledger:VERSION
           args: [init, part]
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:

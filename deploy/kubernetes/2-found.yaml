@@ -34,7 +34,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: found
-          image: localhost/custodyledger:current
+          image: localhost/custodyledger:VERSION
           args: [init, found, --config, /etc/custodyd/custodyd.yaml]
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:

@@ -5,6 +5,7 @@ metadata:
 spec:
   replicas: 1 # never more: the other nodes belong to the other associations
   serviceName: custodyd
+  updateStrategy: {type: OnDelete} # the operator chooses the moment of a restart, and can replace a pod that is not ready
   selector:
     matchLabels: {app: custodyd}
   template:
@@ -19,7 +20,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: custodyd
-          image: localhost/custodyledger:current
+          image: localhost/custodyledger:VERSION
           ports:
             - {name: peer, containerPort: 7401}
             - {name: client, containerPort: 7402}
@@ -40,6 +41,17 @@ spec:
         - {name: state, persistentVolumeClaim: {claimName: custodyd}}
         - {name: config, projected: {sources: [{configMap: {name: custodyd}}, {configMap: {name: custodyd-genesis}}]}}
         - {name: tmp, emptyDir: {}}
+---
+# A drain or an autoscaler cannot know whether another association's node is away. Check that a restart is safe, and
+# then delete the pod.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: custodyd
+spec:
+  maxUnavailable: 0
+  selector:
+    matchLabels: {app: custodyd}
 ---
 apiVersion: v1
 kind: Service
