@@ -25,6 +25,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/host/config"
 	"github.com/custodyledger/custodyledger/node/host/datadir"
 	"github.com/custodyledger/custodyledger/node/host/identity"
+	"github.com/custodyledger/custodyledger/node/host/offline"
 	"github.com/custodyledger/custodyledger/node/host/paperkey"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
@@ -153,7 +154,7 @@ func (c *cluster) startWith(change func(*member, *Options), members ...*member) 
 	errs := make([]error, len(members))
 	var starting sync.WaitGroup
 	for i, m := range members {
-		options := Options{Logger: testLogger(c.tb), RecallPatience: 100 * time.Millisecond, LogFileBytes: 2 << 20}
+		options := Options{Logger: testLogger(c.tb), LogFileBytes: 2 << 20}
 		change(m, &options)
 		starting.Go(func() { m.running, errs[i] = StartUntil(ctx, m.config, options) })
 	}
@@ -161,14 +162,26 @@ func (c *cluster) startWith(change func(*member, *Options), members ...*member) 
 	must(c.tb, errors.Join(errs...))
 }
 
-// startWithoutWaiting starts nodes beside a peer that is down, with wait_for_all_peers off for this start.
+// startWithoutWaiting starts one node after the other beside peers that are down.
 func (c *cluster) startWithoutWaiting(members ...*member) {
 	c.tb.Helper()
 	for _, m := range members {
-		m.config.WaitForAllPeers = false
+		leave := c.endWaits(m)
 		c.start(m)
-		m.config.WaitForAllPeers = true
+		leave()
 	}
+}
+
+// endWaits has a node's operator end each wait for a peer, until the returned function is called or the test ends.
+// The node must not have started yet.
+func (c *cluster) endWaits(m *member) (leave func()) {
+	m.config.ClientSocket = filepath.Join(shortTempDir(c.tb), "client.sock")
+	config := m.config
+	leave = localnet.AttendWaits(config.ClientListen, func(ctx context.Context, peer string) {
+		_, _ = offline.StopWaiting(ctx, config, peer) // the wait may have ended meanwhile
+	})
+	c.tb.Cleanup(leave)
+	return leave
 }
 
 func (c *cluster) stop(m *member) {

@@ -173,7 +173,7 @@ func TestAnOldCopyOfAFolderDoesNotRun(t *testing.T) {
 	must(t, os.CopyFS(m.config.DataDir, os.DirFS(old)))
 	must(t, os.Remove(filepath.Join(m.config.IdentityDir, identity.SignedFile))) // so that only the others know
 
-	n, err := Start(m.config, Options{Logger: testLogger(t), RecallPatience: 5 * time.Second})
+	n, err := Start(m.config, Options{Logger: testLogger(t)})
 	if err == nil {
 		must(t, n.Close())
 	}

@@ -500,17 +500,21 @@ func TestRunEndsWithItsContext(t *testing.T) {
 	t.Parallel()
 	c := found(t)
 	for i, m := range c.members {
-		m.config.WaitForAllPeers = i == 0 // the first node ends while it waits, and the others once they run
+		waits := i == 0 // the first node ends while it waits, and the others once they run
+		if !waits {
+			c.endWaits(m)
+		}
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error, 1)
 		go func() { done <- Run(ctx, m.config, Options{}) }()
-		eventually(t, func() error {
-			conn, err := net.Dial("tcp", m.config.ClientListen)
-			if err == nil {
-				conn.Close()
-			}
-			return err
-		})
+		if waits {
+			c.awaitWaiting(m, "node-1", "node-2")
+		} else {
+			asking, err := client.New(client.Config{Genesis: c.genesis, Addresses: []string{m.config.ClientListen}})
+			must(t, err)
+			eventually(t, func() error { return second(asking.Status(ctx)) })
+			must(t, asking.Close())
+		}
 		cancel()
 		must(t, <-done)
 	}

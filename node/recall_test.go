@@ -168,7 +168,7 @@ func TestAnEndedWaitIsNoAnswer(t *testing.T) {
 }
 
 // shortTempDir returns a folder whose path leaves room for the name of a socket.
-func shortTempDir(t *testing.T) string {
+func shortTempDir(t testing.TB) string {
 	dir, err := os.MkdirTemp("", "node")
 	must(t, err)
 	t.Cleanup(func() { os.RemoveAll(dir) })

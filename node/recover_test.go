@@ -162,11 +162,15 @@ func mostNodesLost(t *testing.T, c *cluster, found string, beforeLast func(runni
 		}
 	}
 
-	c.startWithoutWaiting(lost[0]) // its disk was not lost after all
-	select {
-	case err = <-lost[0].running.Fatal():
-	case <-time.After(patience):
+	// The disk of a node was not lost after all. It learns of the recovery while it waits for its peers, or afterward.
+	leave := c.endWaits(lost[0])
+	if err = c.startLater(t.Context(), lost[0])(); err == nil {
+		select {
+		case err = <-lost[0].running.Fatal():
+		case <-time.After(patience):
+		}
 	}
+	leave()
 	c.stop(lost[0])
 	if _, again := Start(lost[0].config, Options{}); err == nil || again == nil || !strings.Contains(again.Error(), "cluster 2") {
 		t.Errorf("a node of the old cluster: %v, and at its next start %v", err, again)

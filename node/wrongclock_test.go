@@ -69,7 +69,7 @@ func TestFollowerOfAnIneligibleLeaderIsNotReady(t *testing.T) {
 	c := found(t)
 	right, wrong := c.members[0], c.members[1]
 	c.startWithoutWaiting(right)
-	wrong.config.WaitForAllPeers = false // the third node stays down
+	c.endWaits(wrong) // the third node stays down
 	var err error
 	inTwoYears := func() time.Time { return time.Now().AddDate(2, 0, 0) }
 	wrong.running, err = Start(wrong.config, Options{Logger: testLogger(t), Clock: inTwoYears, LogFileBytes: 2 << 20})

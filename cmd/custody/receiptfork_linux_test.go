@@ -21,10 +21,7 @@ func TestReceiptOnAForkIsWarnedOf(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
 	ctx := t.Context()
-	n := sure(localnet.Found(ctx, localnet.Options{
-		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"),
-		Settings: "wait_for_all_peers: false\n", // so that one image makes a fork
-	}))
+	n := sure(localnet.Found(ctx, localnet.Options{Dir: t.TempDir(), Program: programtest.Path(t, "custodyd")}))
 	t.Cleanup(n.Close)
 	l := &busyLedger{t: t}
 	l.startWitness(n)
@@ -51,6 +48,9 @@ func TestReceiptOnAForkIsWarnedOf(t *testing.T) {
 		}
 		return proof
 	}
+	// One image makes a fork only if the operators end the waits for the missing peer.
+	t.Cleanup(restored.EndWaits())
+	t.Cleanup(laggard.EndWaits())
 	image := filepath.Join(t.TempDir(), "image")
 	sure(0, errors.Join(laggard.Stop(ctx), restored.Stop(ctx)))
 	sure(0, errors.Join(exec.Command("cp", "-a", restored.Dir(), image).Run(), restored.Restart(ctx)))

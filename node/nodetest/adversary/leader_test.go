@@ -205,11 +205,10 @@ func TestLeaderForksFinalityOfNodesApart(t *testing.T) {
 	deadEnds := []string{freeAddress(t), freeAddress(t)}
 	for i, m := range honest {
 		n.stop(m)
-		m.config.WaitForAllPeers = false
 		m.config.PeerAddresses = map[string]string{honest[1-i].id: deadEnds[1-i]}
 	}
 	for _, m := range honest {
-		n.must(n.tryStart(m))
+		n.startWithoutWaiting(m)
 	}
 	notes, refusals := l.seize(honest...).forkFollowers(trader, honest, true)
 	if !slices.Equal(refusals, []string{"", ""}) {

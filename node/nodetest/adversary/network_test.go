@@ -36,6 +36,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/host/config"
 	"github.com/custodyledger/custodyledger/node/host/datadir"
 	"github.com/custodyledger/custodyledger/node/host/identity"
+	"github.com/custodyledger/custodyledger/node/host/offline"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet/trade"
@@ -193,6 +194,20 @@ func (n *network) tryStart(m *member) error {
 		m.running = running
 	}
 	return err
+}
+
+// startWithoutWaiting starts a node whose operator ends each wait for a peer.
+func (n *network) startWithoutWaiting(m *member) {
+	n.Helper()
+	dir, err := os.MkdirTemp("", "node") // the path of a socket must be short
+	n.must(err)
+	n.Cleanup(func() { os.RemoveAll(dir) })
+	m.config.ClientSocket = filepath.Join(dir, "client.sock")
+	leave := localnet.AttendWaits(m.config.ClientListen, func(ctx context.Context, peer string) {
+		_, _ = offline.StopWaiting(ctx, m.config, peer) // the wait may have ended meanwhile
+	})
+	defer leave()
+	n.must(n.tryStart(m))
 }
 
 // stop stops a node that must not have had to stop by itself.

@@ -105,22 +105,46 @@ func TestAlerts(t *testing.T) {
 	n.must(errors.Join(os.WriteFile(notAFolder, nil, 0o600), node.Configure(broken+"mailbox: {total_objects: 10}\n"), node.Restart(n.ctx)))
 	expect("CustodyBackupMissing", "CustodyPublicSite", "CustodyMailboxFillingUp")
 
-	// With the third node down neither history becomes final, so the node keeps running. The node must not wait for its
-	// peers: after such a wait it signs nothing that contradicts a peer's head, and so may have no evidence to keep.
-	n.fork(node)
-	waiting, err := os.ReadFile(node.ConfigPath())
-	n.must(err)
-	n.neverWait(node)
-	n.must(errors.Join(n.Nodes()[2].Stop(n.ctx), node.Restart(n.ctx)))
+	// With the third node down neither history becomes final, so the node keeps running.
+	n.forkAndLead(node)
+	n.must(n.Nodes()[2].Stop(n.ctx))
 	n.writeUntilEvidence(node)
 	expect("CustodyEvidence", "CustodyAlarm")
 
-	n.must(errors.Join(node.Stop(n.ctx), os.WriteFile(node.ConfigPath(), waiting, 0o600), node.Start()))
+	// With both peers down, no ticket spares the node its wait.
+	n.must(errors.Join(node.Stop(n.ctx), n.Nodes()[1].Stop(n.ctx), node.Start()))
 	expect("CustodyNodeWaitsForPeer")
 
 	if len(untested) > 0 {
 		t.Errorf("no fault fires %v", untested)
 	}
+}
+
+// forkAndLead forks a node and makes it the leader. By then each node has cosigned since its start, before which it
+// signs no evidence.
+func (n *network) forkAndLead(forked *localnet.Node) {
+	n.t.Helper()
+	n.must(forked.Stop(n.ctx))
+	n.finalStone()
+	n.must(forked.Restart(n.ctx))
+	n.fork(forked)
+	n.must(forked.Restart(n.ctx))
+	for n.leader() != forked {
+		n.depose(n.leader())
+	}
+	n.awaitPage(forked, "/metrics", `"BEHIND"`) // it has cosigned its head, and the others lack that entry
+}
+
+// depose freezes a leader until another node leads. Unlike a restart, that makes no node forget anything.
+func (n *network) depose(leader *localnet.Node) {
+	n.t.Helper()
+	leads := func(node *localnet.Node) bool {
+		return n.status(node).GetState() == custodyv1.NodeState_NODE_STATE_LEADER
+	}
+	n.must(leader.Signal(syscall.SIGSTOP))
+	n.await("no other node leads", func() bool { return slices.ContainsFunc(n.others(leader), leads) })
+	n.must(leader.Signal(syscall.SIGCONT))
+	n.await("the former leader does not follow", func() bool { return n.status(leader).GetState() == custodyv1.NodeState_NODE_STATE_FOLLOWER })
 }
 
 // writeUntilEvidence has a forked node find out, whether it leads or not. Only the leader
@@ -144,12 +168,11 @@ func TestForkIsNoticedWhoeverLeads(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			n := start(t, nil)
 			forked := n.Nodes()[0]
-			n.fork(forked)
-			n.neverWait(n.Nodes()...)
-			n.must(errors.Join(n.Nodes()[2].Stop(n.ctx), forked.Restart(n.ctx)))
-			for leader := n.leader(); (leader == forked) != leads; leader = n.leader() {
-				n.must(errors.Join(leader.Stop(n.ctx), leader.Restart(n.ctx)))
+			n.forkAndLead(forked)
+			if !leads {
+				n.depose(forked)
 			}
+			n.must(n.others(forked, n.leader())[0].Stop(n.ctx))
 			n.writeUntilEvidence(forked)
 		})
 	}

@@ -227,6 +227,8 @@ func (l *life) answerStatus(node *localnet.Node, rows map[*localnet.Node]statusR
 	switch {
 	case own.Condition == "waiting":
 		l.decideOnWaiting(node, own.WaitsFor)
+	case own.hasAlarm("holder_silent") && !own.hasAlarm("disk_full", "disk_low"):
+		l.decideOnWaiting(node, l.status(node).GetPeers().GetBoundTo())
 	case own.Condition == "replaced" && l.stopCopy == nil:
 		l.did("keep-ledger", name)
 		l.stop(node)

@@ -1,6 +1,7 @@
 package localnet_test
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -24,7 +25,7 @@ func (l *life) runLeaderTwice(nodes []*localnet.Node, _ int) {
 
 	// 1. Each copy reaches one honest node. The honest nodes are slow to stand for election, so both copies lead.
 	const (
-		asLiar   = "wait_for_all_peers: false\npeer_addresses: {%s: '%s'}\n"
+		asLiar   = "peer_addresses: {%s: '%s'}\n"
 		asHonest = "raft: {heartbeat_timeout: 1m}\npeer_addresses: {%s: '%s'}\n"
 	)
 	undo := []func(){
@@ -34,6 +35,11 @@ func (l *life) runLeaderTwice(nodes []*localnet.Node, _ int) {
 		l.configureForNow(second.ConfigPath(), fmt.Sprintf(asHonest, liar.Member.Node, twin.PeerAddress)),
 	}
 	l.mayLose, l.ranTwice = true, true
+	leaveLiar := l.endWaits(liar)
+	leaveCopy := localnet.AttendWaits(twin.ClientAddress, func(ctx context.Context, peer string) {
+		_, _ = liar.Custodyd(ctx, "stop-waiting", peer, "--config", twin.config) // the wait may have ended meanwhile
+	})
+	defer leaveCopy()
 	l.startCopy(liar, twin)
 	copyLog := func() string {
 		log, err := os.ReadFile(filepath.Join(l.machines[liar].dir, "copy.log"))
@@ -63,6 +69,7 @@ func (l *life) runLeaderTwice(nodes []*localnet.Node, _ int) {
 	})
 
 	// 3. The second machine goes away.
+	leaveLiar()
 	l.endCopy()
 	for _, restore := range undo {
 		restore()

@@ -123,7 +123,7 @@ func TestDamagedJournalWhileANodeIsDown(t *testing.T) {
 	n := start(t, nil)
 	damaged, down := n.leader(), n.followers()[0]
 	down.Kill()
-	n.neverWait(damaged) // a start opens the journal only after its wait
+	n.endWaits(damaged) // a start opens the journal only after its wait
 	event := n.newStone()
 	_, err := n.client.Append(n.ctx, event)
 	n.must(err)
@@ -214,7 +214,7 @@ func TestFailedRestoreEndsTheProcess(t *testing.T) {
 	for _, other := range n.Nodes()[1:] {
 		n.must(other.Stop(n.ctx))
 	}
-	n.neverWait(node) // the fault is injected before the peers return
+	n.endWaits(node) // the fault is injected before the peers return
 	n.must(node.Wipe())
 	_, err := node.Custodyd(n.ctx, "rejoin", "--config", node.ConfigPath())
 	n.must(errors.Join(err, os.Remove(node.LogPath()), node.Start()))

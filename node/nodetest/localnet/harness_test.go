@@ -146,25 +146,33 @@ func (n *network) must(err error) {
 	}
 }
 
-// neverWait lets nodes start beside a peer that is down, from their next start on.
-func (n *network) neverWait(nodes ...*localnet.Node) {
-	n.t.Helper()
+// endWaits has the nodes' operators end each wait for a peer, until the returned function is called or the test ends.
+func (n *network) endWaits(nodes ...*localnet.Node) (leave func()) {
+	var operators []func()
 	for _, node := range nodes {
-		n.must(node.Configure("wait_for_all_peers: false\n"))
+		operators = append(operators, node.EndWaits())
 	}
+	leave = func() {
+		for _, leave := range operators {
+			leave()
+		}
+	}
+	n.t.Cleanup(leave)
+	return leave
 }
 
-// restartWithout starts nodes beside a peer that is down, and ends the wait for that peer as an operator would.
+// restartWithout starts nodes beside a peer that is down. An operator ends the wait for that peer, unless tickets
+// make that needless.
 func (n *network) restartWithout(absent *localnet.Node, nodes ...*localnet.Node) {
 	n.t.Helper()
 	for _, node := range nodes {
 		n.must(node.Start())
-	}
-	for _, node := range nodes {
-		n.await("the node does not wait for its peer", func() bool {
-			_, err := node.Custodyd(n.ctx, "stop-waiting", absent.Member.Node, "--config", node.ConfigPath())
-			return err == nil
+		leave := localnet.AttendWaits(node.ClientAddress, func(ctx context.Context, peer string) {
+			if peer == absent.Member.Node {
+				node.StopWaiting(ctx, peer)
+			}
 		})
+		defer leave()
 	}
 	for _, node := range nodes {
 		n.must(node.WaitReady(n.ctx))

@@ -65,7 +65,8 @@ func (n *network) commitAlone(leader, follower *localnet.Node) ledger.ItemID {
 	n.must(err)
 	configured, err := os.ReadFile(follower.ConfigPath())
 	n.must(err)
-	lines := "wait_for_all_peers: false\npeer_addresses:\n"
+	defer n.endWaits(leader, follower)()
+	lines := "peer_addresses:\n"
 	for _, other := range n.others(follower) {
 		lines += fmt.Sprintf("  %s: %s\n", other.Member.Node, nobody)
 	}
@@ -92,7 +93,6 @@ func TestTwoCommittedHistoriesAreSettled(t *testing.T) {
 		n.await("a node lacks the last final checkpoint", func() bool { return n.status(node).GetFinalSize() == finalSize })
 	}
 	n.must(n.Stop(n.ctx))
-	n.neverWait(liar)
 	image := filepath.Join(t.TempDir(), "image")
 	n.shell(fmt.Sprintf("cp -a %s %s", liar.Dir(), image))
 	dropped := []ledger.ItemID{n.commitAlone(liar, honest[0])}

@@ -50,7 +50,7 @@ func TestReleasedWitness(t *testing.T) {
 		settings := r.read(member.Member.Node + "/custodyd.yaml")
 		n.must(os.WriteFile(member.ConfigPath(), []byte(strings.Replace(settings, "127.0.0.1:17424", w.address, 1)), 0o600))
 		n.must(member.Configure("mailbox:\n  keep_messages: 87600h\n")) // the archive's mail grows old
-		n.neverWait(member)                                             // the third node stays down
+		n.endWaits(member)                                              // the third node stays down
 		n.must(member.Start())
 		w.sources, addresses = append(w.sources, "--node", member.ClientAddress), append(addresses, member.ClientAddress)
 	}

@@ -35,8 +35,8 @@ func TestWaitAmongTwoReleases(t *testing.T) {
 		n.finalStone()
 		await("serving", "serving", "serving")
 
+		n.must(n.today.Stop(n.ctx)) // first, so that it gets no ticket
 		n.other.Kill()
-		n.must(n.today.Stop(n.ctx))
 		n.must(n.today.Start())
 		await("no-leader", "waiting", "unreachable")
 

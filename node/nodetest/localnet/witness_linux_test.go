@@ -182,7 +182,6 @@ func TestWitnessAgainstADishonestLeader(t *testing.T) {
 	n, w := witnessed(t, 1)
 	n.verify()
 	n.must(n.Stop(n.ctx))
-	n.neverWait(n.Nodes()...) // each half lacks one node
 	for _, honest := range n.Nodes()[1:] {
 		n.must(honest.Configure("raft: {heartbeat_timeout: 5s}\n")) // the liar is quicker to stand for election
 	}
@@ -192,6 +191,7 @@ func TestWitnessAgainstADishonestLeader(t *testing.T) {
 	n.must(err)
 	t.Cleanup(twin.Close)
 	second, third := n.Nodes()[1], twin.Nodes()[2]
+	n.endWaits(n.Nodes()[0], second, twin.Nodes()[0], third)           // each half lacks one node
 	n.must(errors.Join(twin.Nodes()[0].Start(), third.Restart(n.ctx))) // a copy refuses to start while its original runs
 	n.must(errors.Join(n.Nodes()[0].Start(), second.Restart(n.ctx)))
 
@@ -227,12 +227,12 @@ func (w *auditorWitness) convictedInReport() (convicted []string) {
 	return convicted
 }
 
-// A machine image forks a ledger whose nodes do not wait for their peers. The witness is killed in between.
+// A machine image forks a ledger whose operators end every wait for a peer. The witness is killed in between.
 func TestWitnessAgainstARestoredNode(t *testing.T) {
 	n, w := witnessed(t, 1)
 	restored, signer, laggard := n.Nodes()[0], n.Nodes()[1], n.Nodes()[2]
 	n.verify()
-	n.neverWait(restored, laggard)
+	n.endWaits(restored, laggard)
 	image := filepath.Join(t.TempDir(), "image")
 	n.must(errors.Join(laggard.Stop(n.ctx), restored.Stop(n.ctx)))
 	n.shell(fmt.Sprintf("cp -a %s %s", restored.Dir(), image))

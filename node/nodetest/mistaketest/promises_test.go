@@ -55,11 +55,11 @@ var promises = []promise{
 		Edit{"node/host/datadir/addresses.go", "told[address.NodeId] = address.PeerAddress", `if now.Sub(b.heard[address.NodeId].itself) >= ownWordCounts {
 			b.nodes[address.NodeId], b.heard[address.NodeId] = ledger.Endpoint{}, spoken{Peer: address.PeerAddress} }`}},
 	{"a peer that answers in time is awaited again", "node/nodetest/simulation.TestNodeThatRunsTwice",
-		Edit{"node/cosign/compare.go", "s.heads.setLate(node, false)", ""}},
+		Edit{"node/cosign/questions.go", "l.hasFailed = hasFailed", "l.hasFailed = l.hasFailed || hasFailed"}},
 	{"a slow peer is awaited only once", "node/cosign.TestSlowPeerIsAwaitedOnlyOnce",
-		Edit{"node/cosign/compare.go", "s.heads.setLate(node, true)", ""}},
+		Edit{"node/cosign/questions.go", "l.hasFailed = hasFailed", "l.hasFailed = false"}},
 	{"an old image of a newcomer needs every peer", "node/cosign.TestNewcomerThatMissesItsHandoverNeedsEveryPeer",
-		Edit{"node/cosign/sign.go", "s.mayActAsMember(); err != nil", "s.mayActAsMember(); err != nil && false"}},
+		Edit{"node/cosign/start.go", "unheard := s.unheardIfInForce()", "var unheard []string"}},
 	{"a frozen node dates nothing after its copy", "node/cosign.TestSilenceHoldsBackTheDate",
 		Edit{"node/cosign/clocks.go", "{s.clock(), s.clocks.dateMax()}", "{s.clock()}"}},
 

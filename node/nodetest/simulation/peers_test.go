@@ -123,16 +123,16 @@ func (p peers) Cosign(ctx context.Context, node string, note []byte) (*custodyv1
 	})
 }
 
-func (p peers) PrepareCosign(ctx context.Context, node string, size uint64) {
+func (p peers) PrepareCosign(ctx context.Context, node string, size uint64, root merkle.Hash) {
 	_, _ = call(ctx, p.from, node, func(_ context.Context, to *process) (any, error) {
-		to.cosigner.PrepareCosign(p.from.name, size)
+		to.cosigner.PrepareCosign(p.from.name, size, root)
 		return nil, nil
 	})
 }
 
 func (p peers) Heads(ctx context.Context, node string, request *custodyv1.HeadsRequest) (*custodyv1.HeadsResponse, error) {
 	return call(ctx, p.from, node, func(_ context.Context, to *process) (*custodyv1.HeadsResponse, error) {
-		return to.cosigner.Heads(p.from.name, request), nil
+		return to.cosigner.Heads(p.from.name, request)
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -21,6 +22,8 @@ const (
 	ledgerFolder = "ledger"
 	// syncTime is how long a healthy disk takes.
 	syncTime = 500 * time.Microsecond
+	// operatorPause is the time between two looks of a node's operator.
+	operatorPause = 500 * time.Millisecond
 )
 
 // The ways in which a life is ended from outside. Only a power cut loses the page cache.
@@ -119,10 +122,9 @@ func (p *process) start() (err error) {
 
 func (p *process) startCosigner() (err error) {
 	p.cosigner, err = cosign.New(cosign.Config{
-		Node: p.name, LedgerID: p.store.LedgerID(), Genesis: p.cluster.genesis, GenesisFile: p.cluster.genesisFile,
+		Node: p.name, Server: p.id.String(), LedgerID: p.store.LedgerID(), Genesis: p.cluster.genesis, GenesisFile: p.cluster.genesisFile,
 		Keys: p.keys, Ledger: cosignedLedger{p.store, p}, Peers: peers{p}, Snapshot: p.store.Snapshot, Members: p.roster,
-		WaitForAllPeers: p.cluster.restores.waitForAllPeers.Load(),
-		Rejoining:       p.joining.Load(), Stop: p.fatal, Clock: p.now, Logger: p.logger(),
+		Rejoining: p.joining.Load(), Stop: p.fatal, Clock: p.now, Logger: p.logger(),
 		Keep: func(name string, _ []byte) (bool, error) {
 			p.violation("signed heads", fmt.Errorf("it has evidence against an honest node: %s", name))
 			return true, nil
@@ -132,7 +134,22 @@ func (p *process) startCosigner() (err error) {
 		return err
 	}
 	p.listening.Store(true)
-	return p.cosigner.Recall(p.ctx, 0)
+	p.cluster.running.Go(p.attendWaits)
+	return p.cosigner.Recall(p.ctx)
+}
+
+// attendWaits is an operator who soon ends each wait for a peer, unless the run has patient operators.
+func (p *process) attendWaits() {
+	for sleep(p.ctx, operatorPause) {
+		if p.cluster.restores.operatorsWait.Load() {
+			continue
+		}
+		for _, peer := range slices.Concat(p.cosigner.WaitsFor(), p.cosigner.SigningWaitsFor()) {
+			if _, err := p.cosigner.StopWaiting(peer); err != nil {
+				p.fatal(err)
+			}
+		}
+	}
 }
 
 func (p *process) adapt(config consensus.Config) consensus.Config {

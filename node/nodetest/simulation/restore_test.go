@@ -23,11 +23,11 @@ func restoresImages(seed uint64) bool { return seed >= firstRestoreSeed && seed%
 // restores is the state of a run in which a node forgets. Raft assumes that no node does, so entries that were
 // only committed may be lost. What must still hold is that no two histories become final.
 type restores struct {
-	waitForAllPeers atomic.Bool
-	forgetful       atomic.Bool // a node was restored, and the cluster has not passed its checks since
-	brokeRaft       atomic.Bool // one of raft's promises has failed because of that
-	expectsFork     atomic.Bool // two final histories end the run without failing it
-	forked          atomic.Bool
+	operatorsWait atomic.Bool // nobody ends a wait for a peer
+	forgetful     atomic.Bool // a node was restored, and the cluster has not passed its checks since
+	brokeRaft     atomic.Bool // one of raft's promises has failed because of that
+	expectsFork   atomic.Bool // two final histories end the run without failing it
+	forked        atomic.Bool
 }
 
 // excuses reports whether a restored node explains a violation.
@@ -97,8 +97,8 @@ func (m *member) restore(old image) {
 
 // restoreImages runs rounds in which one node goes back to an older image, mixed with outages. It ends early if a round
 // has cost committed entries, because the nodes then disagree until their operators act.
-func (c *cluster) restoreImages(waitForAllPeers bool) {
-	c.restores.waitForAllPeers.Store(waitForAllPeers)
+func (c *cluster) restoreImages(operatorsWait bool) {
+	c.restores.operatorsWait.Store(operatorsWait)
 	outages := slices.DeleteFunc(slices.Clone(faults), func(f fault) bool { return f.losesState })
 	for round := range roundsOfSeed {
 		r := c.random("restore", round)
@@ -207,7 +207,7 @@ func TestRestoredSigners(t *testing.T) {
 	} {
 		t.Run(fmt.Sprintf("%+v", test), func(t *testing.T) {
 			simulate(t, 1, 3, func(c *cluster) {
-				c.restores.waitForAllPeers.Store(test.waits)
+				c.restores.operatorsWait.Store(test.waits)
 				c.restores.expectsFork.Store(true)
 				signers, laggard := c.members[:2], c.members[2]
 				images := []image{signers[0].takeImage(), signers[1].takeImage()}

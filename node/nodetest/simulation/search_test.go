@@ -20,7 +20,7 @@ var (
 	seeds   = flag.Uint64("seeds", 1, "with -seed, run this many consecutive seeds")
 	changes = flag.Bool("changes", false, "with -search, try only seeds that change members")
 	images  = flag.Bool("restores", false, "with -search, try only seeds that restore a node from an old image")
-	noWait  = flag.Bool("no-wait", false, "in seeds that restore a node, turn wait_for_all_peers off")
+	noWait  = flag.Bool("no-wait", false, "in seeds that restore a node, have the operators end every wait for a peer")
 	logs    = flag.Bool("logs", false, "print the logs of the nodes")
 	child   = flag.Bool("child", false, "exit as soon as the seed has passed; set by the search")
 )

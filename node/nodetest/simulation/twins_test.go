@@ -348,14 +348,21 @@ func (n *twinNode) addKeys() ledger.PolicyNode {
 func (n *twinNode) start() {
 	w, isLiar := n.world, n.row.ID == liarID
 	cosigner := must(cosign.New(cosign.Config{
-		Node: n.row.ID, Genesis: w.genesis, Keys: n.keys, Ledger: n, Peers: twinCalls{n}, Members: n, WaitForAllPeers: !isLiar,
+		Node: n.row.ID, Genesis: w.genesis, Keys: n.keys, Ledger: n, Peers: twinCalls{n}, Members: n,
 		IsSetAside: func(node string) bool { return isLiar || node == liarID && w.isSetAside.Load() },
 		Keep:       func(string, []byte) (bool, error) { return false, nil },
 	}))
 	life, end := context.WithCancel(w.ctx)
 	n.life.Store(&twinLife{cosigner, end})
+	if isLiar { // each copy reaches only its own side
+		for _, other := range w.honest {
+			if other.side != n.side {
+				must(cosigner.StopWaiting(other.row.ID))
+			}
+		}
+	}
 	w.running.Go(func() {
-		if cosigner.Recall(life, 0) == nil {
+		if cosigner.Recall(life) == nil {
 			n.isLive.Store(true)
 			cosigner.Run()
 		}

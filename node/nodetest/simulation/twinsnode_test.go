@@ -32,6 +32,7 @@ type twinNode struct {
 	size   uint64
 	signed store.SignedHead
 	final  store.Final
+	signer []byte
 }
 
 type twinLife struct {
@@ -133,6 +134,19 @@ func (n *twinNode) SignHead(size uint64, root merkle.Hash, now uint64) (uint64, 
 	}
 	n.signed = store.SignedHead{Size: size, Root: root, At: max(now, n.signed.At)}
 	return n.signed.At, nil
+}
+
+func (n *twinNode) SignerState() ([]byte, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.signer, nil
+}
+
+func (n *twinNode) SaveSignerState(state []byte) error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.signer = state
+	return nil
 }
 
 func (n *twinNode) WaitSize(ctx context.Context, size uint64) error {
@@ -242,7 +256,7 @@ func (c twinCalls) carry(ctx context.Context, id string, serve func(*twinNode, *
 func (c twinCalls) Heads(ctx context.Context, id string, request *custodyv1.HeadsRequest) (response *custodyv1.HeadsResponse, _ error) {
 	w := c.from.world
 	hasFailed, err := c.carry(ctx, id, func(_ *twinNode, life *twinLife) {
-		response = life.Heads(c.from.row.ID, request)
+		response = must(life.Heads(c.from.row.ID, request))
 		w.sawNote(response.Own)
 		if id == liarID && w.boasts.Load() {
 			response.Head.Size = 1e12
@@ -265,8 +279,8 @@ func (c twinCalls) Cosign(ctx context.Context, id string, note []byte) (response
 	return response, err
 }
 
-func (c twinCalls) PrepareCosign(ctx context.Context, id string, size uint64) {
-	_, _ = c.carry(ctx, id, func(_ *twinNode, life *twinLife) { life.PrepareCosign(c.from.row.ID, size) })
+func (c twinCalls) PrepareCosign(ctx context.Context, id string, size uint64, root merkle.Hash) {
+	_, _ = c.carry(ctx, id, func(_ *twinNode, life *twinLife) { life.PrepareCosign(c.from.row.ID, size, root) })
 }
 
 // Addresses lets the liar give a false address for every other node.
