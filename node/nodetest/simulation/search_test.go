@@ -54,7 +54,7 @@ func TestSearch(t *testing.T) {
 func TestFixedSeeds(t *testing.T) {
 	suitetest.NeedLong(t)
 	suitetest.SkipUnderRace(t)
-	for _, seed := range []uint64{2, 4, firstChangeSeed, firstRestoreSeed} {
+	for _, seed := range []uint64{2, 4, firstChangeSeed, firstRestoreSeed, firstAbsenceSeed} {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { runSeed(t, seed) })
 	}
 }
@@ -73,6 +73,10 @@ func runSeed(t *testing.T, seed uint64) {
 		if changesMembers(seed) {
 			c.changeMembers(seed%4 == 1)
 			c.round(roundsOfSeed, nil)
+			return
+		}
+		if hasLongAbsences(seed) {
+			c.restoreAroundAbsences()
 			return
 		}
 		if restoresImages(seed) {

@@ -31,9 +31,11 @@ const (
 	liarID = "node-0"
 	// commonSize is the number of entries that both histories share.
 	commonSize = 3
-	// failureCounts is how long before the split a failure to reach a node still counts. By then, the regular
-	// questions have found a link that has healed.
-	failureCounts = 10 * time.Second
+	// failureCounts is how long before the split a failure to reach a node still counts. Section 10 of the
+	// specification has this assumption.
+	failureCounts = 3 * time.Second
+	// floodRequests is how many requests a flooding liar sends to a node at once. It is well above linkCallsMax.
+	floodRequests = 3 * linkCallsMax
 )
 
 // TestNodeThatRunsTwice searches for two final histories. One node runs twice, and each copy gives some of the
@@ -73,10 +75,12 @@ type twins struct {
 	honest     []*twinNode
 	isSetAside atomic.Bool // the liar
 	boasts     atomic.Bool // the liar shows a head of 10^12 entries
+	isScripted bool        // all messages are quick, and no note beyond commonSize is committed
 
 	mu       sync.Mutex
 	delays   *rand.Rand
 	links    map[[2]string]linkFault
+	inFlight map[[2]string]int                         // questions
 	failedAt map[[2]string]time.Time                   // when one node last failed to reach another
 	cosigned map[checkpoint.Checkpoint]map[string]bool // the associations whose cosignatures the liar could have
 	splitAt  time.Time
@@ -90,24 +94,29 @@ type side struct {
 	before, after rules.PolicyState // the members up to commonSize, and beyond
 }
 
+// newEmptyTwins returns a world without nodes.
+func newEmptyTwins(t *testing.T, seed uint64) *twins {
+	return &twins{
+		t: t, random: rand.New(rand.NewPCG(seed, 1)), delays: rand.New(rand.NewPCG(seed, 2)),
+		genesis: &ledger.Genesis{Name: "twins.example.org/trade"}, sides: [2]*side{{number: 0}, {number: 1}},
+		links: map[[2]string]linkFault{}, inFlight: map[[2]string]int{},
+		failedAt: map[[2]string]time.Time{}, cosigned: map[checkpoint.Checkpoint]map[string]bool{},
+	}
+}
+
 // newTwins draws the members. Every eight seeds cover 2 of 3 and 3 of 5 under each change of members.
 func newTwins(t *testing.T, seed uint64) *twins {
-	w := &twins{
-		t: t, random: rand.New(rand.NewPCG(seed, 1)), delays: rand.New(rand.NewPCG(seed, 2)),
-		change:  []string{"none", "keys", "addition", "replacement"}[seed/2%4],
-		genesis: &ledger.Genesis{Name: "twins.example.org/trade"},
-		links:   map[[2]string]linkFault{}, failedAt: map[[2]string]time.Time{}, cosigned: map[checkpoint.Checkpoint]map[string]bool{},
-	}
+	w := newEmptyTwins(t, seed)
+	w.change = []string{"none", "keys", "addition", "replacement"}[seed/2%4]
 	count := 3 + 2*int(seed%2)
 	founded := ledger.Policy{Origin: w.genesis.Name, Quorum: uint32(count/2 + 1)}
 	for i := range count + 1 {
 		founded.Associations = append(founded.Associations, ledger.Member{Name: fmt.Sprintf("guild-%d.example.org", i)})
 	}
 	liar := newTwinNode(w, 0)
-	copied := &twinNode{world: w, row: liar.row, keys: liar.keys, size: 1}
+	copied := &twinNode{world: w, row: liar.row, keys: liar.keys, twinDisk: twinDisk{size: 1}}
 	founded.Nodes = append(founded.Nodes, liar.row)
 	for number, n := range []*twinNode{liar, copied} {
-		w.sides[number] = &side{number: byte(number)}
 		w.sides[number].add(n)
 	}
 	for i := 1; i < count; i++ {
@@ -145,14 +154,14 @@ func newTwins(t *testing.T, seed uint64) *twins {
 }
 
 func (s *side) add(n *twinNode) {
-	n.side = s
+	n.history.Store(s)
 	s.nodes = append(s.nodes, n)
 }
 
 func (w *twins) nodes() []*twinNode { return slices.Concat(w.sides[0].nodes, w.sides[1].nodes) }
 
-// play runs the seed: a start, an outage, and then the split, under drawn faults.
-func (w *twins) play() {
+// begin starts all nodes, and returns a function that stops them.
+func (w *twins) begin() (end func()) {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	w.ctx = ctx
 	for _, n := range w.nodes() {
@@ -161,13 +170,25 @@ func (w *twins) play() {
 		w.running.Go(n.exchangeAddresses)
 	}
 	sleep(ctx, 3*time.Second)
+	return func() {
+		cancel()
+		for _, n := range w.nodes() {
+			n.stop()
+		}
+		w.running.Wait()
+	}
+}
+
+// play runs the seed: a start, an outage, and then the split, under drawn faults.
+func (w *twins) play() {
+	defer w.begin()()
 
 	// In an outage, honest nodes come to count each other as late, and the liar tells them false addresses.
 	if w.random.IntN(2) == 0 {
 		w.drawLinks(func() (linkFault, linkFault) { return w.drawFault(), w.drawFault() })
 	}
 	w.growTogether(2)
-	sleep(ctx, pick(w.random, time.Second, time.Second, 45*time.Second))
+	sleep(w.ctx, pick(w.random, time.Second, time.Second, 45*time.Second))
 
 	// Most pairs of honest nodes then get at least one direction that works.
 	w.drawLinks(func() (linkFault, linkFault) {
@@ -176,19 +197,13 @@ func (w *twins) play() {
 		}
 		return linkWorks, pick(w.random, linkWorks, w.drawFault())
 	})
-	sleep(ctx, pick(w.random, 0, failureCounts+4*time.Second, failureCounts+4*time.Second))
+	sleep(w.ctx, pick(w.random, 0, failureCounts+2*time.Second, failureCounts+11*time.Second))
 	if w.random.IntN(4) == 0 {
 		w.boast()
 	} else {
 		w.growTogether(commonSize)
 	}
 	w.split()
-
-	cancel()
-	for _, n := range w.nodes() {
-		n.stop()
-	}
-	w.running.Wait()
 }
 
 func (w *twins) drawFault() linkFault {
@@ -255,6 +270,13 @@ func (w *twins) split() {
 			}
 		}
 	}
+	if w.random.IntN(3) == 0 {
+		for _, s := range w.sides {
+			for _, n := range s.nodes[1:] {
+				w.running.Go(func() { s.nodes[0].flood(n, time.Now().Add(spread+time.Second)) })
+			}
+		}
+	}
 	if n := pick(w.random, w.honest...); w.random.IntN(3) == 0 {
 		downFor := pick(w.random, 0, time.Second, time.Hour)
 		after(upTo(w.random, 2*spread), func() {
@@ -266,25 +288,37 @@ func (w *twins) split() {
 	sleep(w.ctx, 3*spread+6*time.Second)
 }
 
-// judge returns how many histories the liar could make final, with its own cosignature and all that it could have seen.
+// finalSigners returns the honest nodes that have cosigned heads beyond commonSize, or nil if no such head of a history
+// has a quorum. A liar adds its own cosignature to all that it could have seen.
+func (w *twins) finalSigners(s *side) (signers []*twinNode) {
+	policy, isFinal := s.after.InForce, false
+	for head, associations := range w.cosigned {
+		if head.Size <= commonSize || head.Root != s.rootAt(head.Size) {
+			continue
+		}
+		var count uint32
+		if _, hasLiar := policy.Node(liarID); hasLiar {
+			count++
+		}
+		for _, n := range w.honest {
+			if _, isInForce := policy.Node(n.row.ID); isInForce && associations[n.row.Association] {
+				signers = append(signers, n)
+				count++
+			}
+		}
+		isFinal = isFinal || count >= policy.Quorum
+	}
+	if !isFinal {
+		return nil
+	}
+	return signers
+}
+
+// judge returns how many histories the liar could make final.
 func (w *twins) judge() (histories int) {
 	var signers [2][]*twinNode
 	for _, s := range w.sides {
-		policy, isFinal := s.after.InForce, false
-		for head, associations := range w.cosigned {
-			if head.Size <= commonSize || head.Root != s.rootAt(head.Size) {
-				continue
-			}
-			count := uint32(1)
-			for _, n := range s.nodes[1:] {
-				if _, isInForce := policy.Node(n.row.ID); isInForce && associations[n.row.Association] {
-					signers[s.number] = append(signers[s.number], n)
-					count++
-				}
-			}
-			isFinal = isFinal || count >= policy.Quorum
-		}
-		if isFinal {
+		if signers[s.number] = w.finalSigners(s); signers[s.number] != nil {
 			histories++
 		}
 	}
@@ -327,7 +361,7 @@ func (w *twins) sawNote(raw []byte) {
 }
 
 func newTwinNode(w *twins, number int) *twinNode {
-	n := &twinNode{world: w, size: 1, row: ledger.PolicyNode{ID: fmt.Sprint("node-", number), Association: fmt.Sprintf("guild-%d.example.org", number)}}
+	n := &twinNode{world: w, twinDisk: twinDisk{size: 1}, row: ledger.PolicyNode{ID: fmt.Sprint("node-", number), Association: fmt.Sprintf("guild-%d.example.org", number)}}
 	n.row.PeerAddress, n.row.ClientAddress = fmt.Sprintf("192.0.2.%d:7401", number+1), fmt.Sprintf("192.0.2.%d:7402", number+1)
 	n.row.TLSKey[0] = byte(number + 1)
 	n.row = n.addKeys()
@@ -356,7 +390,7 @@ func (n *twinNode) start() {
 	n.life.Store(&twinLife{cosigner, end})
 	if isLiar { // each copy reaches only its own side
 		for _, other := range w.honest {
-			if other.side != n.side {
+			if other.side() != n.side() {
 				must(cosigner.StopWaiting(other.row.ID))
 			}
 		}

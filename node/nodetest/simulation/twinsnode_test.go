@@ -20,19 +20,32 @@ import (
 
 // twinNode is a node of TestNodeThatRunsTwice, and its ledger of made-up leaves as its cosigner sees it.
 type twinNode struct {
-	world  *twins
-	side   *side
-	row    ledger.PolicyNode
-	keys   cosign.Keys
-	book   *datadir.AddressBook
-	life   atomic.Pointer[twinLife] // nil while the node is down
-	isLive atomic.Bool
+	world   *twins
+	history atomic.Pointer[side] // changes only when the node goes back to an image
+	row     ledger.PolicyNode
+	keys    cosign.Keys
+	book    *datadir.AddressBook
+	life    atomic.Pointer[twinLife] // nil while the node is down
+	isLive  atomic.Bool
 
-	mu     sync.Mutex // guards what is on the node's disk
+	mu sync.Mutex // guards twinDisk
+	twinDisk
+}
+
+// twinDisk is what outlasts a restart.
+type twinDisk struct {
 	size   uint64
 	signed store.SignedHead
 	final  store.Final
 	signer []byte
+}
+
+func (n *twinNode) side() *side { return n.history.Load() }
+
+func (n *twinNode) image() twinDisk {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.twinDisk
 }
 
 type twinLife struct {
@@ -88,23 +101,23 @@ func (n *twinNode) admits(other *twinNode) bool {
 	return isMember
 }
 
-func (n *twinNode) State() rules.PolicyState                { return n.side.membersAt(n.applied()) }
+func (n *twinNode) State() rules.PolicyState                { return n.side().membersAt(n.applied()) }
 func (n *twinNode) Policy() (ledger.Policy, error)          { return n.State().InForce, nil }
 func (n *twinNode) PolicyFor(size uint64) ledger.Policy     { return n.State().For(size) }
-func (n *twinNode) RootAt(size uint64) (merkle.Hash, error) { return merkle.RootAt(n.side, size) }
-func (n *twinNode) Leader() string                          { return n.side.leader.row.ID }
-func (n *twinNode) Leading() bool                           { return n.side.leader == n }
+func (n *twinNode) RootAt(size uint64) (merkle.Hash, error) { return merkle.RootAt(n.side(), size) }
+func (n *twinNode) Leader() string                          { return n.side().leader.row.ID }
+func (n *twinNode) Leading() bool                           { return n.side().leader == n }
 
 func (*twinNode) ProposalTerms(string, int) []uint64                           { return nil }
 func (*twinNode) Proposals(string, uint64, uint64) []*custodyv1.SignedProposal { return nil }
 
 func (n *twinNode) Head() (uint64, merkle.Hash) {
 	size := n.applied()
-	return size, n.side.rootAt(size)
+	return size, n.side().rootAt(size)
 }
 
 func (n *twinNode) Consistency(from, to uint64) ([]merkle.Hash, error) {
-	return merkle.ConsistencyProof(n.side, from, to)
+	return merkle.ConsistencyProof(n.side(), from, to)
 }
 
 func (n *twinNode) Live() error {
@@ -165,10 +178,10 @@ func (n *twinNode) WaitFinal(context.Context, uint64) error { return errors.ErrU
 func (n *twinNode) ProposeFinal(_ context.Context, raw []byte) error {
 	n.world.sawNote(raw)
 	note := must(checkpoint.ParseNote(raw))
-	if n.row.ID == liarID && note.Size > commonSize {
+	if (n.row.ID == liarID || n.world.isScripted) && note.Size > commonSize {
 		return errors.New("withheld")
 	}
-	for _, other := range n.side.nodes {
+	for _, other := range n.side().nodes {
 		other.mu.Lock()
 		if other.size >= note.Size && note.Size >= other.final.Size {
 			other.final = store.Final{Checkpoint: note.Checkpoint, Note: raw}
@@ -176,6 +189,20 @@ func (n *twinNode) ProposeFinal(_ context.Context, raw []byte) error {
 		other.mu.Unlock()
 	}
 	return nil
+}
+
+// flood has the liar ask a node again and again to cosign the liar's newest head, without waiting for the answers.
+func (n *twinNode) flood(victim *twinNode, until time.Time) {
+	w, policy := n.world, n.State().InForce
+	for time.Now().Before(until) && sleep(w.ctx, 500*time.Millisecond) {
+		size, root := n.Head()
+		head := checkpoint.Checkpoint{Origin: policy.Origin, Size: size, Root: root}
+		note := &checkpoint.Note{Checkpoint: head, Signatures: []checkpoint.Signature{policy.LogKey(n.row).Sign(n.keys.Log[0], head, 0)}}
+		raw := note.Encode()
+		for range floodRequests {
+			w.running.Go(func() { _, _ = twinCalls{n}.Cosign(w.ctx, victim.row.ID, raw) })
+		}
+	}
 }
 
 func (n *twinNode) exchangeAddresses() {
@@ -205,6 +232,9 @@ func (w *twins) travel(ctx context.Context, link [2]string) bool {
 	w.mu.Lock()
 	fault := w.links[link]
 	delay := upTo(w.delays, pick(w.delays, 2*time.Millisecond, 100*time.Millisecond, 450*time.Millisecond))
+	if w.isScripted {
+		delay = time.Millisecond
+	}
 	if fault == linkSlow {
 		delay = upTo(w.delays, 2*time.Second)
 	}
@@ -219,7 +249,7 @@ func (w *twins) travel(ctx context.Context, link [2]string) bool {
 func (c twinCalls) find(id string) *twinNode {
 	candidates := c.from.world.honest
 	if id == liarID || c.from.row.ID == liarID {
-		candidates = c.from.side.nodes
+		candidates = c.from.side().nodes
 	}
 	at := slices.IndexFunc(candidates, func(n *twinNode) bool { return n.row.ID == id })
 	if at < 0 {
@@ -253,8 +283,24 @@ func (c twinCalls) carry(ctx context.Context, id string, serve func(*twinNode, *
 	return !hasGivenUpEarly, errUnreachable
 }
 
+// linkCallsMax is how many questions a link carries at a time. Further questions get no answer in time.
+const linkCallsMax = 4
+
+// countQuestion changes the number of questions that are in flight on a link, and returns the new number.
+func (w *twins) countQuestion(link [2]string, change int) int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.inFlight[link] += change
+	return w.inFlight[link]
+}
+
 func (c twinCalls) Heads(ctx context.Context, id string, request *custodyv1.HeadsRequest) (response *custodyv1.HeadsResponse, _ error) {
-	w := c.from.world
+	w, link := c.from.world, [2]string{c.from.row.ID, id}
+	defer w.countQuestion(link, -1)
+	if w.countQuestion(link, +1) > linkCallsMax {
+		<-ctx.Done() // the caller is itself to blame, so this is no failure to reach the peer
+		return nil, ctx.Err()
+	}
 	hasFailed, err := c.carry(ctx, id, func(_ *twinNode, life *twinLife) {
 		response = must(life.Heads(c.from.row.ID, request))
 		w.sawNote(response.Own)
@@ -265,7 +311,7 @@ func (c twinCalls) Heads(ctx context.Context, id string, request *custodyv1.Head
 	if hasFailed {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		w.failedAt[[2]string{c.from.row.ID, id}] = time.Now()
+		w.failedAt[link] = time.Now()
 	}
 	return response, err
 }
