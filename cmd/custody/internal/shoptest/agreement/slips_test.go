@@ -317,7 +317,8 @@ func linesWith(part, text string) (found string) {
 var (
 	logPosition = regexp.MustCompile(`(?i)(index|size|entry):? \d+|\d+ entries`)
 	// tellsHistory matches what gives an earlier value as such.
-	tellsHistory = regexp.MustCompile(`(?i)(amended the record|the (record|description) was (changed|corrected)|origin( of the \w+)? was corrected)[^|\n]*|` +
+	tellsHistory = regexp.MustCompile(`(?i)(amended the record|the (record|description) was (changed|corrected))[^|\n]*|` +
+		`(origin|the description)( of the [\w -]+)? was corrected[^|\n]*|a \w+ removed from the record had been listed as from \w+|` +
 		`also names \w+|\{field: [^}]*\}|(was|other_countries): .*`)
 	// listedCells matches the private notes in which an import keeps its row as it was.
 	listedCells = regexp.MustCompile(`details: \{[^}]*\}`)
