@@ -4,7 +4,8 @@ GO ?= go
 export CGO_ENABLED = 0
 # With the same flags, programs, tests and checks share one build cache. Tables for debuggers cost an eighth of the compiler's time.
 # No test result comes from a cache, which would miss changes of the programs and settings that tests use.
-export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -count=1)
+override GOFLAGS := $(sort $(GOFLAGS) $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -count=1)
+export GOFLAGS
 
 # The commit of the previous release.
 RELEASE := 10cfb50d
@@ -13,13 +14,16 @@ RELEASE := 10cfb50d
 TEST_TIMEOUT ?= 60m
 # What test and test-long run, after TEST_FIRST.
 TEST_PACKAGES ?= ./...
+# The pattern for go test -run. Its dollar signs are not for make.
+override TEST_RUN := $(value TEST_RUN)
+export TEST_RUN
 # How many packages are tested at once.
 TEST_JOBS ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 # The packages that mostly wait start first, so that others can use the processor meanwhile.
 TEST_FIRST ?= ./node/nodetest/localnet ./node
 # The packages whose tests are concurrent. What they call is checked with them.
 RACE_PACKAGES ?= ./node ./consensus/... ./node/replica/... ./node/cosign ./node/client ./node/contract/... ./node/office/... \
-	./ledger/audit ./ledger/sign \
+	./node/api ./node/store ./ledger/audit ./ledger/sign \
 	$(addprefix ./cmd/custody/internal/,shoptest/concurrent cli/trade core local/account local/book shop/feed shop/stockimport value/meter)
 # CI tests these packages without the race detector.
 OTHER_PACKAGES = $(filter-out $(shell $(GO) list $(RACE_PACKAGES)),$(shell $(GO) list ./...))
@@ -128,8 +132,8 @@ members: build released ## take a ledger of the previous release through docs/as
 	$(GO) run ./scripts/lan members bin bin/released docs/association
 
 # Many tests wait for nodes, so more packages run at once than a small machine has cores.
-test: ## run the quick tests; TEST_RUN=PATTERN for only some
-	$(GO) test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) -run "$$TEST_RUN" $(TEST_FIRST) $(TEST_PACKAGES)
+test: ## run the quick tests; TEST_RUN=PATTERN for only some, ARGS=-v for their output
+	$(GO) test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) -run "$$TEST_RUN" $(TEST_FIRST) $(TEST_PACKAGES) $(ARGS)
 
 test-all: ## run test-long, test-race and test-simulation
 	@$(MAKE) --no-print-directory -j 1 test-long test-race test-simulation

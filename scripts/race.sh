@@ -8,7 +8,8 @@ go=${GO:-go}
 cc=$("$go" env CC)
 if ! command -v "${cc%% *}" >/dev/null; then
 	echo "race detector: skipped: no C compiler (${cc%% *} is not installed)"
-	exit 0
+	[ -z "${CI:-}" ]
+	exit
 fi
 # SQLite, which is C code translated to Go, and the arithmetic of ciphers and compression are not instrumented:
 # they would take most of the time. SQLite's driver must be, since the linker may use its copy of sync.Map's generic
