@@ -25,10 +25,7 @@ var (
 )
 
 const (
-	fixedSeeds = 4
-	shortSeed  = 3
-	shortSteps = 8
-
+	fixedSeeds     = 4
 	revivedKeySeed = 3 // a restore revives the key of a removed computer, which then uses the key
 )
 
@@ -38,7 +35,7 @@ const (
 	revivedKeyUsed = "revived key used"
 )
 
-// TestShopLives plays the start of one life, or what -seed and -search ask for.
+// TestShopLives plays the lives of the fixed seeds, or what -seed and -search ask for.
 func TestShopLives(t *testing.T) {
 	switch {
 	case *oneSeed != 0:
@@ -56,12 +53,12 @@ func TestShopLives(t *testing.T) {
 		}
 		workers.Wait()
 	default:
-		live(t, shortSeed, shortSteps)
+		liveFixedSeeds(t)
 	}
 }
 
-// TestFixedLives plays the whole lives of the fixed seeds, of members and of shops on their own.
-func TestFixedLives(t *testing.T) {
+// liveFixedSeeds plays whole lives of members and of shops on their own. One seed is a slice.
+func liveFixedSeeds(t *testing.T) {
 	suitetest.NeedLong(t)
 	var seeds []uint64
 	for n := range uint64(fixedSeeds) {
