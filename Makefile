@@ -145,7 +145,7 @@ test-simulation: ## run eight more fixed seeds of the simulation
 	$(GO) test ./node/nodetest/simulation -vet off -timeout $(TEST_TIMEOUT) -run '^TestSearch$$' -seed 1000002 -seeds $(if $(CUSTODY_QUICK_SEARCHES),2,8)
 
 test-race: ## run the concurrent tests with the race detector
-	@GO=$(GO) scripts/race.sh test -vet off -p $(TEST_JOBS) -timeout $(TEST_TIMEOUT) $(RACE_PACKAGES)
+	@GO=$(GO) scripts/race.sh test -vet off -timeout $(TEST_TIMEOUT) $(RACE_PACKAGES)
 
 .PHONY: race-cache
 race-cache:
