@@ -247,9 +247,12 @@ func (s *Cosigner) reviewTickets() error {
 
 // maySignNow reports whether this node runs, is in force, and knows all that it has signed before its start.
 func (s *Cosigner) maySignNow() bool {
+	if _, err := s.signer(); err != nil || s.ledger.Live() != nil {
+		return false
+	}
 	size, _ := s.ledger.Head()
-	_, err := s.signer()
-	return err == nil && s.ledger.Live() == nil && len(s.unheardMembers()) == 0 && s.mayRecall(size) == nil
+	hasHeardPeers := len(s.unheardMembers()) == 0
+	return hasHeardPeers && s.mayRecall(size) == nil
 }
 
 // completeQuorum reports whether some peers and this node are enough for a quorum of the policy in force.

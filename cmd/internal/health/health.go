@@ -218,7 +218,8 @@ func (n Node) MayRestart() bool { return n.Restart == RestartSafe || n.Restart =
 func (c Cluster) signsNow(n Node) bool {
 	leader := c.Node(n.Report.Status.GetLeaderNodeId())
 	followsServingLeader := n.State == NotReady && leader != nil && leader.serves()
-	return n.signs() || followsServingLeader && !n.refusesToSign() && !n.hasAlarm("stuck", "disk_full")
+	canSign := !n.refusesToSign() && !n.hasAlarm("stuck", "disk_full")
+	return n.signs() || followsServingLeader && canSign
 }
 
 func (c Cluster) finality() Finality {

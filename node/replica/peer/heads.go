@@ -33,10 +33,11 @@ func (c *Client) Heads(ctx context.Context, node string, request *custodyv1.Head
 			return response, nil
 		}
 
-		// A connection that this question has only begun to use may serve the next question.
+		// If the question has spent its time on making a new connection, that connection may serve the next question.
 		state := conn.GetState()
-		isNew := !isReused && ctx.Err() != nil && (state == connectivity.Connecting || state == connectivity.Ready)
-		if !isNew {
+		timedOutOnNewConnection := !isReused && ctx.Err() != nil
+		isConnectionAlive := state == connectivity.Connecting || state == connectivity.Ready
+		if !timedOutOnNewConnection || !isConnectionAlive {
 			c.discard(node, conn)
 		}
 		// An old connection may have broken unnoticed, as when the node's machine has restarted.
