@@ -13,7 +13,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
-	"github.com/custodyledger/custodyledger/node/api"
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -104,14 +103,6 @@ func TestEveryProvenAnswerIsCompared(t *testing.T) {
 	_, errs["receipt of a known event"] = c.ReceiptState(ctx, client.ReceiptQuery{Event: g.last.ID(), Signed: &g.last})
 	_, _, errs["write"] = c.AppendFinal(ctx, g.last)
 	_, _, errs["members"] = c.PolicyBundle(ctx)
-	direct := g.Serve(2, g.Backend, func(c *api.Config) {
-		c.Finality, c.StatementSigner = g.Backend, apitest.StatementSigner{World: g.World, Nodes: []int{2, 0}}
-	})
-	// The liar signs no summaries, so the call goes on to the other node.
-	c = g.Client(nil, g.node, direct)
-	if err := g.final(c, g.rival(0)); err != nil {
-		t.Fatal(err)
-	}
 	_, errs["summaries"] = c.Summaries(ctx, item)
 	for name, err := range errs {
 		if _, isFork := errors.AsType[*client.Fork](err); !isFork {

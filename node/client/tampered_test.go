@@ -26,10 +26,12 @@ import (
 type liar struct {
 	custodyv1.UnimplementedLedgerServiceServer
 	custodyv1.UnimplementedAuditServiceServer
-	ledger custodyv1.LedgerServiceClient
-	audit  custodyv1.AuditServiceClient
-	lie    atomic.Pointer[func(proto.Message)] // streams that a client left may still be told one
-	clings atomic.Bool                         // ends no stream of writes
+	custodyv1.UnimplementedSummaryServiceServer
+	ledger    custodyv1.LedgerServiceClient
+	audit     custodyv1.AuditServiceClient
+	summaries custodyv1.SummaryServiceClient
+	lie       atomic.Pointer[func(proto.Message)] // streams that a client left may still be told one
+	clings    atomic.Bool                         // ends no stream of writes
 	// invents is what it says of every event, of which it records none.
 	invents atomic.Pointer[custodyv1.Receipt]
 	gossip  atomic.Bool // answers on such a stream what nobody asked
@@ -120,6 +122,11 @@ func (l *liar) GetPolicyProof(r *custodyv1.GetPolicyProofRequest, stream custody
 	return relay(l, inner, err, stream.Send)
 }
 
+func (l *liar) GetSummaries(r *custodyv1.GetSummariesRequest, stream custodyv1.SummaryService_GetSummariesServer) error {
+	inner, err := l.summaries.GetSummaries(stream.Context(), r)
+	return relay(l, inner, err, stream.Send)
+}
+
 func relay[A any](l *liar, inner grpc.ServerStreamingClient[A], err error, send func(*A) error) error {
 	lie := *l.lie.Load() // a stream that nobody reads any more tells no later one's
 	for err == nil {
@@ -179,11 +186,15 @@ func serveLiar(t *testing.T, w *apitest.World) (honest, lying *apitest.Server, l
 	if err != nil {
 		t.Fatal(err)
 	}
-	l = &liar{ledger: custodyv1.NewLedgerServiceClient(conn), audit: custodyv1.NewAuditServiceClient(conn)}
+	l = &liar{
+		ledger: custodyv1.NewLedgerServiceClient(conn), audit: custodyv1.NewAuditServiceClient(conn),
+		summaries: custodyv1.NewSummaryServiceClient(conn),
+	}
 	l.tells(func(proto.Message) {})
 	server := grpc.NewServer(grpc.Creds(credentials.NewTLS(&tls.Config{Certificates: []tls.Certificate{w.Certificate(1)}})))
 	custodyv1.RegisterLedgerServiceServer(server, l)
 	custodyv1.RegisterAuditServiceServer(server, l)
+	custodyv1.RegisterSummaryServiceServer(server, l)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
