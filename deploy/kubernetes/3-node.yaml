@@ -49,7 +49,7 @@ kind: PodDisruptionBudget
 metadata:
   name: custodyd
 spec:
-  maxUnavailable: 0
+  maxUnavailable: 0%
   selector:
     matchLabels: {app: custodyd}
 ---
