@@ -58,10 +58,11 @@ reflection: false
 #   listen: 0.0.0.0:443
 #   acme: {agree_to_terms: true}
 
-# Verified backups, once a day. Mount another disk here, or copy the folder elsewhere.
+# The node makes a verified backup each day, by default in /var/lib/custodyd/data-backups.
+# Name a folder on another disk, or copy the backups elsewhere.
 #
 # backups:
-#   dir: /var/lib/custodyd/backups
+#   dir: /mnt/backups/custodyd
 
 log:
   level: info

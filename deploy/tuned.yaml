@@ -116,7 +116,7 @@ public:
 
 # Verified backups, made by the running node. Best on another disk.
 backups:
-  dir: /var/backups/custodyd               # default: none
+  dir: /var/backups/custodyd               # default: data_dir with "-backups" added; "" for no backups
   every: 6h                                # default 24h
   # The newest so many stay, and the last one of each of so many days.
   keep: 4                                  # default 3

@@ -91,7 +91,7 @@ entries. It comes back with 'custodyd recover prepare', which declares what was 
 func chooseBackup(w io.Writer, config config.Config, from *string) error {
 	dir := cmp.Or(*from, config.Backups.Dir)
 	if dir == "" {
-		return errors.New("the configuration has no backups.dir; name the backup with --from")
+		return errors.New("the configuration's backups.dir is empty; name the backup with --from")
 	}
 	if backup.HasManifest(dir) {
 		*from = dir

@@ -8,7 +8,8 @@ import (
 
 // Backups has a node back itself up.
 type Backups struct {
-	// Dir gets a folder for each backup. It should be on another disk than DataDir. Default: no backups.
+	// Dir gets a folder for each backup. It should be on another disk than DataDir. If it is empty, the node makes no
+	// backups. A node's file without the key means a folder beside DataDir.
 	Dir   string        `yaml:"dir"`
 	Every time.Duration `yaml:"every"`
 	// Keep is how many of the newest backups stay. So does the last one of each of KeepDays days.
@@ -18,6 +19,15 @@ type Backups struct {
 
 func defaultBackups() Backups {
 	return Backups{Every: 24 * time.Hour, Keep: 3, KeepDays: 7}
+}
+
+// backupsBeside returns the default folder for backups. Its name contains that of the data folder, so it is no other
+// program's folder, wherever the data is.
+func backupsBeside(dataDir string) string {
+	if base := filepath.Base(dataDir); base == "." || base == ".." {
+		dataDir, _ = filepath.Abs(dataDir)
+	}
+	return filepath.Clean(dataDir) + "-backups"
 }
 
 func (c Config) checkBackups(require func(bool, string, string, ...any)) {

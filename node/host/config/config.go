@@ -220,6 +220,9 @@ func Parse(path string, b []byte) (Config, error) {
 		config.LocalReads = false
 	}
 	config.resolvePaths(filepath.Dir(path))
+	if _, isChosen := problems.lines["backups.dir"]; !isChosen && config.Follow == "" && config.DataDir != "" {
+		config.Backups.Dir = backupsBeside(config.DataDir)
+	}
 	problems.add(config.problems()...)
 	return config, problems.err(path)
 }

@@ -85,6 +85,21 @@ func TestConfigDefaults(t *testing.T) {
 	}
 }
 
+func TestBackupsGoBesideTheDataUnlessChosen(t *testing.T) {
+	const node = "identity_dir: identity\ngenesis: genesis.json\npeer_listen: 127.0.0.1:7401\nclient_listen: 127.0.0.1:7402\n"
+	for file, want := range map[string]string{
+		"data_dir: data\n":                            "/etc/custodyd/data-backups",
+		"data_dir: /srv/ledger/\n":                    "/srv/ledger-backups",
+		"data_dir: data\nbackups: {keep: 5}\n":        "/etc/custodyd/data-backups",
+		"data_dir: data\nbackups: {dir: /mnt/copy}\n": "/mnt/copy",
+		"data_dir: data\nbackups: {dir: \"\"}\n":      "",
+	} {
+		if c, err := Parse("/etc/custodyd/custodyd.yaml", []byte(node+file)); err != nil || c.Backups.Dir != want {
+			t.Errorf("%q: got %q and %v, want %q", file, c.Backups.Dir, err, want)
+		}
+	}
+}
+
 func TestFollowerIgnoresLocalReads(t *testing.T) {
 	const common = "data_dir: a\nidentity_dir: b\ngenesis: c\nclient_listen: :2\nlocal_reads: true\n"
 	for line, want := range map[string]bool{"peer_listen: :1": true, "follow: a.example.org:7402": false} {

@@ -48,7 +48,7 @@ func (e *examination) checkSite(ctx context.Context) {
 func (e *examination) checkBackups() {
 	c := e.config.Backups
 	if c.Dir == "" {
-		e.add("backups", Warning, "the node makes no backups by itself; set backups.dir, unless you run `custodyd backup` regularly")
+		e.add("backups", Warning, "the node makes no backups, because backups.dir is empty; name a folder, unless you run `custodyd backup` regularly")
 		return
 	}
 	newest, found, err := offline.NewestBackup(e.config, c.Dir)
