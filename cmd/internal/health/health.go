@@ -66,6 +66,8 @@ type Cluster struct {
 	Finality Finality
 	// Signers is the number of members whose nodes serve and sign, and Quorum the number that must.
 	Signers, Quorum int
+	// ToCall has the associations whose operators must act. It is empty unless every member was asked.
+	ToCall []string
 }
 
 // Node is the health of one node. Texts from the node are printable and bounded.
@@ -113,6 +115,7 @@ func Assess(members ledger.Policy, reports []Report) Cluster {
 	}
 	c.Signers = len(c.members(c.signsNow))
 	c.Finality = c.finality()
+	c.ToCall = c.toCall()
 	for i := range c.Nodes {
 		node := &c.Nodes[i]
 		node.Restart, node.RestartNeeds = c.restart(*node, int(max(members.Majority(), members.Quorum)))
@@ -241,6 +244,35 @@ func (c Cluster) finality() Finality {
 		return FinalityUnknown
 	}
 	return FinalityWorks
+}
+
+// toCall returns the associations whose nodes cause trouble. A node that only lacks its peers is not among them.
+func (c Cluster) toCall() (associations []string) {
+	if len(c.members(func(n Node) bool { return n.State != Unreachable })) == 0 {
+		return nil // the cause may be this computer's connection
+	}
+	for _, id := range c.members(c.needsOperator) {
+		associations = append(associations, c.Node(id).Association)
+	}
+	return associations
+}
+
+func (c Cluster) needsOperator(n Node) bool {
+	isDown := func(id string) bool {
+		peer := c.Node(id)
+		return peer != nil && peer.State == Unreachable && !peer.HeardByPeers
+	}
+	switch n.State {
+	case Unreachable:
+		return !n.HeardByPeers
+	case Waiting: // for a peer that is down, or else behind a broken line
+		return !slices.ContainsFunc(n.WaitsFor, isDown)
+	case NoLeader, CatchingUp:
+		return n.hasAlarm("stuck", "disk_full")
+	case Serving:
+		return n.hasAlarm("not_signing", "head_blocks", "stuck", "disk_full")
+	}
+	return true
 }
 
 // restart judges a restart of one node. needed is the number of nodes that record entries and make them final.

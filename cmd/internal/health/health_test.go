@@ -152,6 +152,38 @@ func TestIncidents(t *testing.T) {
 	}
 }
 
+func TestWhetherMembersTradeAndWhomToCall(t *testing.T) {
+	const callC = " Call c.example.org about its node."
+	waitingForC := refuses(custodyv1.Hindrance_HINDRANCE_WAITING, "c")
+	for name, c := range map[string]struct {
+		got  Cluster
+		want string
+	}{
+		"all serve":                {assessed(2, serving, serving, serving), "Members can trade."},
+		"one catches up":           {assessed(2, serving, serving, fetching), "Members can trade."},
+		"one is down":              {assessed(2, serving, serving, silent), "Members can trade." + callC},
+		"a full disk":              {assessed(2, serving, serving, diskFull), "Members can trade." + callC},
+		"one waits for a dead one": {assessed(2, leaderless, waitingForC, silent), "Members cannot trade." + callC},
+		"a broken line":            {assessed(2, serving, waitingForC, serving), "Members can trade. Call b.example.org about its node."},
+		"a silent holder":          {assessed(2, alarm("holder_silent"), serving, silent), "Members cannot trade." + callC},
+		"two are down": {
+			assessed(2, leaderless, silent, silent), "Members cannot trade. Call b.example.org and c.example.org about their nodes.",
+		},
+		"an election": {
+			assessed(2, leaderless, leaderless, leaderless), "Members cannot trade. If that lasts a minute, call whoever runs your node.",
+		},
+		"only this computer misses one": {assessed(2, hears("c", 0), serving, silent), "Members can trade."},
+		"nobody answers": {
+			assessed(2, silent, silent, silent),
+			"This computer cannot tell whether members can trade. Check this computer's connection, and then call whoever runs your node.",
+		},
+	} {
+		if got := c.got.TradeText(); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
 func TestSomeNodesGiveNoVerdictOnAll(t *testing.T) {
 	members := ledger.Policy{Quorum: 2, Nodes: []ledger.PolicyNode{{ID: "a"}, {ID: "b"}, {ID: "c"}}}
 	got := Assess(members, []Report{assessed(1, serving).Nodes[0].Report})

@@ -159,6 +159,31 @@ func (n Node) FinalLabel() string {
 	return fmt.Sprint(n.FinalSize)
 }
 
+// TradeText says whether members can trade, and whom to call. It is empty unless every member was asked.
+func (c Cluster) TradeText() string {
+	var verdict, next string
+	switch c.Finality {
+	case "":
+		return ""
+	case FinalityWorks:
+		verdict = "Members can trade."
+	case FinalityUnknown:
+		verdict, next = "This computer cannot tell whether members can trade.", "Check this computer's connection, and then call whoever runs your node."
+	case EntriesLost:
+		return "Members should not trade. Call whoever runs your node now."
+	default:
+		verdict, next = "Members cannot trade.", "If that lasts a minute, call whoever runs your node."
+	}
+	switch len(c.ToCall) {
+	case 0:
+	case 1:
+		next = "Call " + c.ToCall[0] + " about its node."
+	default:
+		next = "Call " + list(c.ToCall) + " about their nodes."
+	}
+	return strings.TrimSpace(verdict + " " + next)
+}
+
 // FinalityText says in a sentence or two whether new entries become final.
 func (c Cluster) FinalityText() string {
 	switch c.Finality {
@@ -167,13 +192,13 @@ func (c Cluster) FinalityText() string {
 	case FinalityUnknown:
 		return "Too few nodes answer this computer to tell whether new entries become final."
 	case Halted:
-		return "No node leads, so nothing can be recorded or become final. More than half of the nodes must run and reach each other."
+		return "No node leads, so nothing can be recorded or become final. More than half of the nodes must be ready to serve, and reach each other."
 	case TooFewSigners:
 		return fmt.Sprintf("New entries do not become final: %d associations must sign them, and only %d can.", c.Quorum, c.Signers)
 	case FinalityLate:
 		return "Entries have waited for over a minute to become final. Trade is recorded, but cannot be proven yet."
 	case EntriesLost:
-		return "A member has proven that the ledger has lost final entries. Call whoever runs your node now."
+		return "A member has proven that the ledger has lost final entries."
 	}
 	return ""
 }

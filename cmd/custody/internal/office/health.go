@@ -34,7 +34,7 @@ const (
 // Outage words for a clerk why no node has served a call, and what to do.
 func Outage(err error) (happened, next string) {
 	if outage, ok := errors.AsType[*client.Unreachable](err); ok && outage.Answered() {
-		return "The nodes cannot serve just now.", "Health says why. Tell whoever runs your node."
+		return "The nodes cannot serve just now.", "Health says why, and whom to call."
 	}
 	return NodeSilent, TellOperator
 }
@@ -64,6 +64,10 @@ type HealthCheck struct {
 
 // Health is what a clerk is told about the ledger and about the association's own node.
 type Health struct {
+	// Trade says whether members can trade, and whom to call.
+	Trade string `json:"trade"`
+	// ToCall has the associations whose operators must act.
+	ToCall   []string        `json:"to_call,omitzero"`
 	Nodes    []health.Node   `json:"nodes"`
 	Checks   []HealthCheck   `json:"checks"`
 	Finality health.Finality `json:"finality"`
@@ -77,8 +81,18 @@ func (s *Service) Health(ctx context.Context) Health {
 	status := preferredStatus(cluster, own)
 	nodes := checkNodes(cluster, cmp.Or(compareClocks(status, s.Account.Now()), loginProblem(err)))
 	checks := slices.Concat([]HealthCheck{nodes, checkFinality(cluster)}, operationChecks(operations, err), checkWitnesses(status))
-	return Health{Nodes: cluster.Nodes, Checks: checks, Finality: cluster.Finality}
+	trade := cluster.TradeText()
+	if own != nil && own.State != health.Serving && cluster.Finality == health.FinalityWorks && !own.HeardByPeers {
+		trade += " " + withoutOwnNode
+	}
+	return Health{Trade: trade, ToCall: cluster.ToCall, Nodes: cluster.Nodes, Checks: checks, Finality: cluster.Finality}
 }
+
+const withoutOwnNode = "Until your own node serves again, goods reach your members without invoices and sellers' warnings, " +
+	"and your members' books are not backed up."
+
+// IsTroubled reports whether trade has stopped, or some association's operator must act.
+func (h Health) IsTroubled() bool { return h.Finality != health.FinalityWorks || len(h.ToCall) > 0 }
 
 // askNodes asks each member's node at every address that it may have.
 func (s *Service) askNodes(ctx context.Context) health.Cluster {
@@ -174,7 +188,10 @@ func checkNodes(cluster health.Cluster, clockProblem string) HealthCheck {
 	}
 	switch {
 	case problems != nil:
-		return HealthCheck{"Nodes", HealthProblem, words.Join(" ", problems...) + " Tell whoever runs your node."}
+		if len(cluster.ToCall) == 0 && cluster.Finality == health.FinalityWorks { // otherwise Health.Trade says whom to call
+			problems.Add("Tell whoever runs your node.")
+		}
+		return HealthCheck{"Nodes", HealthProblem, words.Join(" ", problems...)}
 	case len(cluster.Nodes) == 1:
 		return HealthCheck{"Nodes", HealthGood, "The ledger's only node answers."}
 	}

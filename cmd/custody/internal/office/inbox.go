@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
@@ -33,6 +35,10 @@ type Inbox struct {
 	IsAuditor bool `json:"-"`
 	// Incomplete says which parts could not be read or were cut short, a sentence each.
 	Incomplete []string `json:"incomplete,omitzero"`
+
+	// unreachable names the parts that an outage has kept from being read. They share one sentence.
+	unreachable []string
+	outage      error
 }
 
 // Inbox gathers what waits. A part that cannot be read is named in Incomplete, so that it hides no other.
@@ -44,6 +50,9 @@ func (s *Service) Inbox(ctx context.Context) (*Inbox, error) {
 	in.Votes, in.Disputes, in.Findings, in.Thefts, in.LotFindings = []*Proposal{}, []Case{}, []Case{}, []Case{}, []Case{}
 	state := s.Health(ctx)
 	in.Health = HealthProblems(state.Checks)
+	if state.IsTroubled() {
+		in.Health = slices.Insert(in.Health, 0, HealthCheck{"Trade", HealthProblem, state.Trade})
+	}
 	if state.Finality == health.Halted { // each part would wait for a leader in vain
 		in.Incomplete = append(in.Incomplete, "Requests, drafts, votes and cases cannot be read while no node leads.")
 		return in, ctx.Err()
@@ -69,6 +78,10 @@ func (s *Service) Inbox(ctx context.Context) (*Inbox, error) {
 	in.Votes = append(in.Votes, votes...)
 	in.note("Votes", err)
 	s.addCases(ctx, in)
+	if in.outage != nil {
+		happened, _ := Outage(in.outage)
+		in.Incomplete = append(in.Incomplete, happened+" These parts could not be read: "+strings.Join(in.unreachable, "; ")+".")
+	}
 	return in, ctx.Err()
 }
 
@@ -92,8 +105,7 @@ func (s *Service) addCases(ctx context.Context, in *Inbox) {
 
 func (in *Inbox) note(part string, err error) {
 	if errors.Is(err, client.ErrUnreachable) {
-		happened, next := Outage(err)
-		in.Incomplete = append(in.Incomplete, part+" could not be read. "+happened+" "+next)
+		in.unreachable, in.outage = append(in.unreachable, part), err
 	} else if err != nil {
 		in.Incomplete = append(in.Incomplete, fmt.Sprintf("%s could not be read: %v.", part, err))
 	}

@@ -16,8 +16,9 @@ func Health(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "health --key GOVERNANCE_KEY",
 		Short: "Association: say whether nodes, finality, backups and public links are in order",
-		Long: `Say in plain words whether each node serves, entries become final, your node has a good
-backup, printed QR codes work and e-mail is sent. A key of your node's readers works too.
+		Long: `Say in plain words whether members can trade, and which association to call. Then say whether
+each node serves, entries become final, your node has a good backup, printed QR codes work and
+e-mail is sent. A key of your node's readers works too.
 
 This is what the nodes report. The exit code is 0 whatever they report; scripts read
 "problems" with -o json.`,
@@ -43,6 +44,7 @@ type health struct {
 }
 
 func (r *health) Text(w io.Writer) {
+	fmt.Fprintf(w, "%s\n\n", r.Trade)
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NODE\tASSOCIATION\tSTATE\tRESTART\tFINAL ENTRIES")
 	for _, n := range r.Nodes {
