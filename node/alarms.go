@@ -55,6 +55,10 @@ func (n *Node) watchMembers(clock func() time.Time) {
 	var waitsFor []string
 	var since time.Time
 	n.every(time.Second, func() {
+		cosigner := n.cosigner.Load()
+		if cosigner.HasJustWoken() {
+			return
+		}
 		progress := n.Replica().Progress()
 		var silent, unreachable []string
 		silentVoters := n.Replica().SilentVoters(silentAfter)
@@ -80,7 +84,6 @@ func (n *Node) watchMembers(clock func() time.Time) {
 		if len(silent) > 0 {
 			silent = append(silent, "ask `custodyd status --check-restart` before you restart this node")
 		}
-		cosigner := n.cosigner.Load()
 		cosigner.SetAlarm(alarmMemberSilent, strings.Join(silent, "; "))
 		cosigner.SetAlarm(alarmVoterUnreachable, strings.Join(unreachable, "; "))
 		cosigner.SetAlarm(alarmChangeStuck, stuck)

@@ -209,6 +209,7 @@ type Cosigner struct {
 	heads     heads
 	questions questions
 	tickets   tickets
+	pulse     pulse
 	saved     savedState
 	ahead     ahead
 	status    received

@@ -186,10 +186,13 @@ func (s *Cosigner) noteTicket(node, ticket string) error {
 // keepTickets regularly gets tickets if this node needs them, and gives up those that no longer fit.
 func (s *Cosigner) keepTickets() {
 	for s.pause(ticketsPeriod) {
+		s.pulse.beat(time.Now())
 		if err := s.reviewTickets(); err != nil {
 			s.logger.Debug("tickets are unchanged", "error", err)
 		}
-		s.judgeHolders()
+		if !s.HasJustWoken() {
+			s.judgeHolders()
+		}
 	}
 }
 
