@@ -16,6 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/custodyledger/custodyledger/consensus"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
@@ -493,6 +495,28 @@ func TestProcessMetrics(t *testing.T) {
 	}
 	if raft == 0 || process == 0 {
 		t.Errorf("%d families of raft, %d of the process", raft, process)
+	}
+}
+
+func TestManualListsEveryMetric(t *testing.T) {
+	t.Parallel()
+	manual, err := os.ReadFile("../docs/reference/metrics.md")
+	must(t, err)
+	c := found(t)
+	first := c.members[0]
+	first.config.Backups.Dir = t.TempDir()
+	c.start(c.members...)
+	c.awaitReady(first)
+	descriptions := make(chan *prometheus.Desc, 1000)
+	first.running.registry.Describe(descriptions)
+	if close(descriptions); len(descriptions) < 40 {
+		t.Fatalf("the node describes only %d metrics", len(descriptions))
+	}
+	for description := range descriptions {
+		name := regexp.MustCompile(`custody_\w+`).FindString(description.String())
+		if !regexp.MustCompile("`" + name + "[`{]").Match(manual) {
+			t.Errorf("docs/reference/metrics.md lacks %s", description)
+		}
 	}
 }
 

@@ -4,11 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -94,6 +97,42 @@ func TestSurvivorsRestartOnTheirTickets(t *testing.T) {
 		b.untilHolders(t)
 		w.setCut(b.id, true)
 		w.wantFinal(t, a, c)
+	})
+}
+
+func TestMetricsOfAWaitingNodeNameTheDeadPeer(t *testing.T) {
+	inTicketWorld(t, func(t *testing.T, w *world, a, b, c *testNode) {
+		w.wantFinal(t, a, b)
+		size, _ := a.Head()
+		want := func(isBReachable int) {
+			t.Helper()
+			registry := prometheus.NewRegistry()
+			registry.MustRegister(stateMetrics{a.cosigner})
+			families, err := registry.Gather()
+			must(t, err)
+			got := map[string]int{}
+			for _, family := range families {
+				for _, metric := range family.Metric {
+					name := family.GetName()
+					for _, label := range metric.Label {
+						name += " " + label.GetValue()
+					}
+					got[name] = int(metric.Gauge.GetValue())
+				}
+			}
+			if !maps.Equal(got, map[string]int{
+				"custody_final_size":             int(size),
+				"custody_peer_reachable " + b.id: isBReachable, "custody_peer_holds_ticket " + b.id: 1,
+				"custody_peer_reachable " + c.id: 0, "custody_peer_holds_ticket " + c.id: 0,
+			}) {
+				t.Errorf("at size %d, the metrics are %v", size, got)
+			}
+		}
+		want(1)
+		w.setCut(b.id, true)
+		a.restart()
+		a.wantStart(t, b.id, c.id)
+		want(0)
 	})
 }
 
