@@ -60,9 +60,10 @@ var incidents = []*incident{
 	{name: "two-lost-disks", amountMax: 2, group: takesAVoter, prepare: (*life).backUp, inject: (*life).loseTwoDisks},
 	{name: "restore-beside", amountMax: 3, group: takesAVoter, prepare: (*life).backUp, inject: (*life).restoreBeside},
 	{name: "frozen-leader-beside", group: takesAVoter, prepare: (*life).backUp, inject: (*life).restoreBesideFrozenLeader},
-	{name: "runs-twice", group: takesAVoter, isFirst: true, inject: (*life).runLeaderTwice},
+	{name: "runs-twice", amountMax: 2, group: takesAVoter, isFirst: true, inject: (*life).runLeaderTwice},
 	{name: "old-image", amountMax: 2, group: takesAVoter, prepare: (*life).takeImage, inject: (*life).putImageBack},
 	{name: "old-image-unseen", amountMax: 6, group: takesAVoter, isFirst: true, inject: (*life).putImageBackUnseen},
+	{name: "image-and-tickets", amountMax: 3, group: takesAVoter, isFirst: true, inject: (*life).putImageBackAroundTickets},
 }
 
 // strike is an incident with its victims.
@@ -125,9 +126,10 @@ func (s strike) rank() int {
 func (s strike) excludes(other strike) bool {
 	isPair := func(a, b string) bool { return s.name == a && other.name == b || s.name == b && other.name == a }
 	// An association can have only one open proposal, and nobody puts an image back onto a full disk.
-	isImpossible := isPair("new-keys", "leave") || isPair("full-disk", "old-image") || isPair("full-disk", "old-image-unseen")
-	// The last release has no shiftable clock and compares no heads. A node that runs twice sets the addresses itself.
-	isImpossible = isImpossible || isPair("upgrade", "clock-jump") || isPair("upgrade", "runs-twice") ||
+	isImpossible := isPair("new-keys", "leave") || isPair("full-disk", "old-image") || isPair("full-disk", "old-image-unseen") ||
+		isPair("full-disk", "image-and-tickets")
+	// The last release has no shiftable clock. A node that runs twice sets the addresses itself.
+	isImpossible = isImpossible || isPair("upgrade", "clock-jump") ||
 		isPair("runs-twice", "cut") || isPair("runs-twice", "one-way-cut")
 	return s.incident == other.incident || s.group != "" && s.group == other.group || isImpossible
 }
@@ -463,16 +465,71 @@ func (l *life) putImageBackUnseen(nodes []*localnet.Node, firstLength int) {
 	l.kill(laggard)
 	l.takeImage(nodes)
 	for range firstLength {
-		l.eventually(trueHealth, patienceOfOracle, func() string {
-			if _, isFinal := l.write(l.stone(), l.Nodes()...); !isFinal {
-				return "two nodes make nothing final"
-			}
-			return ""
-		})
+		l.awaitFinalWriteOfTwo()
 	}
 	l.deal()
 	l.killSome([]*localnet.Node{witnessOfIt}, 1)
 	l.putImageBack(nodes, withItsIdentity)
+	l.giveFirstAid()
+}
+
+func (l *life) awaitFinalWriteOfTwo() {
+	l.eventually(trueHealth, patienceOfOracle, func() string {
+		if _, isFinal := l.write(l.stone(), l.Nodes()...); !isFinal {
+			return "two nodes make nothing final"
+		}
+		return ""
+	})
+}
+
+// The moments of an absence at which an image is taken.
+const (
+	beforeTickets = iota + 1
+	duringTickets
+	afterTickets
+)
+
+// putImageBackAroundTickets takes an image before, during or after a node's ticket. Later, that node makes entries final
+// which its former holder misses. The image then meets only that holder, whose word must not let it start.
+func (l *life) putImageBackAroundTickets(nodes []*localnet.Node, moment int) {
+	victim, holder, absent := nodes[0], nodes[1], nodes[2]
+	takeImageAt := func(now int) {
+		if now == moment {
+			l.takeImage(nodes)
+		}
+	}
+
+	// 1. The two survivors get tickets, and the victim restarts without an operator.
+	l.awaitWitnessedWrite()
+	takeImageAt(beforeTickets)
+	l.kill(absent)
+	l.awaitHolders(victim, holder)
+	l.awaitHolders(holder, victim)
+	takeImageAt(duringTickets)
+	l.kill(victim)
+	l.start(victim)
+	l.awaitFinalWriteOfTwo()
+
+	// 2. The absent node returns, and goes on with the victim.
+	l.start(absent)
+	l.must(absent.WaitReady(l.ctx))
+	l.awaitHolders(victim)
+	l.awaitHolders(holder)
+	takeImageAt(afterTickets)
+	l.kill(holder)
+	l.awaitFinalWriteOfTwo()
+	l.deal()
+
+	// 3. The image meets the holder. Only a reckless operator gets it past its wait.
+	l.killSome([]*localnet.Node{absent}, 1)
+	l.putImageBack(nodes, withItsIdentity)
+	l.start(holder)
+	l.eventually(oneHistory, patienceOfOracle, func() string {
+		if row := l.ownStatus(victim); !slices.Equal(row.WaitsFor, []string{absent.Member.Node}) && victim.Running() {
+			return fmt.Sprintf("the image does not wait for the only node that knows better: %+v", row)
+		}
+		return ""
+	})
 	l.giveFirstAid()
 }
 
