@@ -22,7 +22,9 @@ func TestScreenDeclaration(t *testing.T) {
 
 	altered, content := t.TempDir(), contentOf(t, dir, declaration.ArchiveFile)
 	screen(cli.ExitTampered, write(t, altered, "cut.zip", content[:len(content)/2]))
-	write(t, altered, declaration.ArchiveFile, content)
-	write(t, altered, declaration.DocumentFile, []byte("other goods"))
-	screen(cli.ExitTampered, altered)
+	demands(t, screen(0, dir), `"text_not_checked"`)
+	fresh := filepath.Join(t.TempDir(), "fresh")
+	verifyDeclared(t, 0, archive, "--out", fresh)
+	write(t, fresh, declaration.DocumentFile, []byte("other goods"))
+	screen(cli.ExitTampered, fresh)
 }

@@ -162,7 +162,7 @@ type declarationResult struct {
 	anchor.Currency
 
 	unprovenDocuments []string // those of TextNotChecked that were given beside the archive
-	hasOtherWording   bool     // the JSON in the archive has the right facts, in sentences that this program does not write
+	archivedJSON      declaration.Match
 }
 
 type declaredItem struct {
@@ -241,7 +241,7 @@ func (files *declarationFiles) compare(p *declaration.Proof, r *declarationResul
 		}
 	}
 	r.unprovenDocuments = slices.Clone(r.TextNotChecked)
-	if r.hasOtherWording = p.ArchivedJSON == declaration.Recorded; r.hasOtherWording {
+	if r.archivedJSON = p.ArchivedJSON; r.archivedJSON != declaration.Recomputed {
 		r.add(declaration.ArchiveFile+"/"+declaration.JSONFile, p.ArchivedJSON)
 	}
 	r.NotChecked = append(r.NotChecked, files.others...)
@@ -426,8 +426,12 @@ func (r *declarationResult) verdict() string {
 	if r.Notice != "" {
 		start, source = subject+" is whole", "the shop's own records"
 	}
-	if !r.hasOtherWording {
+	switch r.archivedJSON {
+	case declaration.Recomputed:
 		return fmt.Sprintf("%s: it follows from %s.", start, source)
+	case declaration.Uncovered:
+		return fmt.Sprintf("%s: what is printed here follows from %s.\n"+
+			"An archive of release 0.3.0 covers no document, so nothing in its JSON was checked. --out FOLDER writes the files afresh.", start, source)
 	}
 	return fmt.Sprintf("%s: the quantities, origins, routes, totals and concerns in its JSON follow from %s.\n"+
 		"The sentences in that JSON were not checked. --out FOLDER writes the files in this program's words.", start, source)
@@ -492,7 +496,7 @@ func (r *declarationResult) Text(w io.Writer) {
 		fmt.Fprintf(w, "  history      fits the declaration, in %s\n", telling.Count(len(r.History), "bundle"))
 	}
 	fmt.Fprintf(w, "  proof as of  %s; the declarant's date is %.40q\n", r.ProofDay, r.Declarant.Day)
-	if len(r.TextNotChecked) > 0 {
+	if len(r.TextNotChecked) > 0 && r.Release != "" {
 		fmt.Fprintf(w, "  release      %q, according to the archive\n", r.Release)
 	}
 	fmt.Fprintf(w, "  checked      %s\n", telling.List(r.Checked, "and"))

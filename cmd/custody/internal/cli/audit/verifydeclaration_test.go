@@ -45,8 +45,12 @@ func TestReleasedDeclarationFolder(t *testing.T) {
 	t.Parallel()
 	const dir = releasedDeclarations + "recalled"
 	out := filepath.Join(t.TempDir(), "out")
-	text := verifyDeclared(t, 0, dir, "--out", out)
-	write(t, out, declaration.ArchiveFile, contentOf(t, dir, declaration.ArchiveFile))
+	text := verifyDeclared(t, cli.ExitNotChecked, dir, "--out", out)
+	demands(t, text, "nothing in its JSON was checked")
+	old := declaredJSON(t, filepath.Join(dir, declaration.ArchiveFile))
+	if !slices.Equal(old.Checked, []string{declaration.ArchiveFile}) || !slices.Equal(old.TextNotChecked, []string{"proof.zip/declaration.json"}) {
+		t.Errorf("checked: %q; text not checked: %q", old.Checked, old.TextNotChecked)
+	}
 	r := declaredJSON(t, out)
 	if !slices.Equal(r.Checked, declaration.Files) || r.Unadvised != 0 || len(r.Warnings) != 1 {
 		t.Fatalf("%+v", r)
@@ -62,8 +66,9 @@ func TestDeclarationLeadsWithMissingAdvisories(t *testing.T) {
 	t.Parallel()
 	const dir = releasedDeclarations + "unadvised"
 	out := filepath.Join(t.TempDir(), "out")
-	r := declaredJSON(t, dir, "--out", out)
-	for _, folder := range []string{dir, out} {
+	archive := filepath.Join(dir, declaration.ArchiveFile)
+	r := declaredJSON(t, archive, "--out", out)
+	for _, folder := range []string{archive, out} {
 		if text := verifyDeclared(t, 0, folder); r.Unadvised != 1 || !strings.HasPrefix(text, unsignedNotice+r.Unchecked()) {
 			t.Errorf("%d items without a list:\n%s", r.Unadvised, text)
 		}
@@ -125,8 +130,8 @@ func TestScreenLeadsWithAnUnsignedDeclaration(t *testing.T) {
 func TestReleasedDeclarationLeadsWithWhatItsFilesLack(t *testing.T) {
 	t.Parallel()
 	const dir = releasedDeclarations + "wording"
-	r := declaredJSON(t, dir, "--genesis", dir+"/genesis.json")
-	start, _, _ := strings.Cut(verifyDeclared(t, 0, dir, "--genesis", dir+"/genesis.json"), "The declaration verifies")
+	r := declaredJSON(t, dir+"/proof.zip", "--genesis", dir+"/genesis.json")
+	start, _, _ := strings.Cut(verifyDeclared(t, 0, dir+"/proof.zip", "--genesis", dir+"/genesis.json"), "The declaration verifies")
 	demands(t, start, "mined in Russia", r.Concerns[0].Ranked(), telling.Capital(telling.Route(r.Items[0].Route)))
 	for _, s := range r.Statements {
 		for _, c := range s.Warnings.Adverse() {

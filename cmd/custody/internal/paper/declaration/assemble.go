@@ -6,16 +6,24 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/rangetable"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/proof"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration/released"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 )
 
-// oneLine is frozen, since the declarant's words are facts and Go's Unicode tables grow.
-var oneLine = released.OneLine
+var unicode15 = rangetable.Assigned("15.0.0")
+
+// oneLine replaces each run of spaces and of characters that Unicode 15 cannot print by one space. It is frozen, since
+// the declarant's words are facts and Go's Unicode tables grow.
+func oneLine(text string) string {
+	isBreak := func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) || !unicode.Is(unicode15, r) }
+	return strings.Join(strings.FieldsFunc(text, isBreak), " ")
+}
 
 // assemble joins batches, which it takes over, with the declarant's word.
 func assemble(own Declarant, names plainNames, batches []*Batch, fingerprint string) (*Declaration, error) {

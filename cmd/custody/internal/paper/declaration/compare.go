@@ -17,6 +17,8 @@ const (
 	// Recorded means that the manifest has the document's hash, but that its text was not checked. Another release
 	// worded it, or somebody changed both file and hash. The facts in the JSON were checked.
 	Recorded
+	// Uncovered means that nothing of the document was checked, because an archive of version 1 covers no document.
+	Uncovered
 )
 
 // sizeMax bounds a document of another release by the size of this program's.
@@ -27,7 +29,7 @@ var errMuchLonger = errors.New("is much longer than what the proof gives")
 // Compare checks a document against the proof. Text may have gained a byte order mark and Windows line ends, and the
 // workbook may be packed again. The error's text continues a sentence that begins with the file's name.
 func (p *Proof) Compare(r io.Reader, file string) (Match, error) {
-	want, err := p.expected.file(file)
+	want, err := p.rendering.file(file)
 	if err != nil {
 		return 0, fmt.Errorf("cannot be computed: %w", err)
 	}
@@ -37,6 +39,9 @@ func (p *Proof) Compare(r io.Reader, file string) (Match, error) {
 	}
 	if same {
 		return Recomputed, nil
+	}
+	if p.manifest.Format == releasedFormat {
+		return Uncovered, nil
 	}
 	bytesMax := sizeMax(want.size)
 	got, err := keep(file, bytesMax, func(w io.Writer) error {

@@ -107,7 +107,7 @@ func TestWorkbookIsComparedUnpacked(t *testing.T) {
 			t.Errorf("a %s member passes", name)
 		}
 	}
-	if _, err := workbookDigest(file, must(s.expected.file(WorkbookFile)).size-1); err == nil {
+	if _, err := workbookDigest(file, must(s.rendering.file(WorkbookFile)).size-1); err == nil {
 		t.Error("it unpacks beyond the limit")
 	}
 }
@@ -123,7 +123,7 @@ func FuzzCompare(f *testing.F) {
 		d, _ := digestOf(file, content, 1<<20)
 		s.manifest.Files = map[string]string{file: d.hash}
 		match, err := s.Compare(bytes.NewReader(content), file)
-		if (match == 0) != (err != nil) || match == Recomputed && d.hash != must(s.expected.file(file)).hash {
+		if (match == 0) != (err != nil) || match == Recomputed && d.hash != must(s.rendering.file(file)).hash {
 			t.Errorf("match %d, error %v", match, err)
 		}
 	})

@@ -27,7 +27,7 @@ func must[T any](value T, err error) T {
 
 // Extract returns the lines of some subjects of a bundle, as archives up to release 0.8.0 may have them.
 func (s Source) Extract(ids []ledger.ItemID) (*Batch, error) {
-	return s.extract(ids, func(*provenance.Item) {})
+	return s.extract(ids)
 }
 
 // declare gives each item a bundle of its own. All goods and names in these tests are made up.

@@ -65,9 +65,8 @@ func signedAt(proved *bundle.Report) uint64 {
 	return 1000 * slices.MinFunc(proved.Cosigned, func(a, b bundle.Cosigned) int { return cmp.Compare(a.At, b.At) }).At
 }
 
-// extract returns the lines of some subjects of the bundle. It reads the entries as the archive's writer did, and
-// calls read with each item.
-func (s Source) extract(ids []ledger.ItemID, read func(*provenance.Item)) (*Batch, error) {
+// extract returns the lines of some subjects of the bundle. It reads the entries as the archive's writer did.
+func (s Source) extract(ids []ledger.ItemID) (*Batch, error) {
 	proved, lists := s.Proved, s.Lists
 	today := map[ledger.ItemID]*signed.Summary{}
 	for _, one := range s.Summaries {
@@ -98,7 +97,6 @@ func (s Source) extract(ids []ledger.ItemID, read func(*provenance.Item)) (*Batc
 		if err != nil {
 			return nil, err
 		}
-		read(g.Item(id))
 		b.items = append(b.items, item)
 		b.signed = append(b.signed, today[id])
 		b.heads = append(b.heads, headOf(today[id]))

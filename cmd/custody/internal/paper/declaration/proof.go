@@ -8,7 +8,6 @@ import (
 	"io"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration/released"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
@@ -49,11 +48,10 @@ type Proof struct {
 	// Signers is set by Verify.
 	Signers Signers
 
-	manifest manifest
-	inputs   []byte     // see manifest.inputs
-	expected *rendering // for Compare
-	output   *rendering // for Write
-	batches  []*Batch
+	manifest  manifest
+	inputs    []byte // see manifest.inputs
+	rendering *rendering
+	batches   []*Batch
 }
 
 // New makes the declaration of the batches' items. It takes the batches over.
@@ -93,8 +91,7 @@ func fromArchived(own Declarant, names plainNames, batches []*Batch) (*Proof, er
 func newProof(d *Declaration, m manifest, inputs []byte, batches []*Batch) *Proof {
 	d.Fingerprint = hashOf(inputs)
 	d.Signed = !m.Key.IsZero()
-	r := &rendering{renderer: d}
-	return &Proof{Declaration: d, manifest: m, inputs: inputs, expected: r, output: r, batches: batches}
+	return &Proof{Declaration: d, manifest: m, inputs: inputs, rendering: &rendering{declaration: d}, batches: batches}
 }
 
 // Bundles returns the number of bundles.
@@ -108,7 +105,7 @@ func (p *Proof) Write(w io.Writer, file string) error {
 	if file == ArchiveFile {
 		return p.writeArchive(w)
 	}
-	f, err := p.output.file(file)
+	f, err := p.rendering.file(file)
 	if err == nil {
 		_, err = io.Copy(w, f.open())
 	}
@@ -120,12 +117,9 @@ func (p *Proof) outputManifest() ([]byte, error) {
 	if p.Signature != nil {
 		return p.Signature.manifest, nil
 	}
-	if _, ok := p.output.renderer.(*released.Declaration); ok {
-		return p.inputs, nil
-	}
 	files := map[string]string{}
 	for _, file := range documents {
-		d, err := p.output.file(file)
+		d, err := p.rendering.file(file)
 		if err != nil {
 			return nil, err
 		}

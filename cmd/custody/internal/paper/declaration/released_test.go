@@ -2,62 +2,43 @@ package declaration
 
 import (
 	"bytes"
-	"flag"
-	"go/build"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"testing"
 )
 
-var releasedFolders = flag.String("released", "testdata/c7ac53a6", "folder of declarations that c7ac53a6 wrote")
-
 func readIn(dir, name string) []byte { return must(os.ReadFile(filepath.Join(dir, name))) }
 
+// The archives of release 0.3.0 verify, and none of their documents counts as checked.
 func TestReleasedDeclarations(t *testing.T) {
-	for _, entry := range must(os.ReadDir(*releasedFolders)) {
-		t.Run(entry.Name(), func(t *testing.T) {
+	for _, dir := range must(filepath.Glob("testdata/c7ac53a6/*")) {
+		t.Run(filepath.Base(dir), func(t *testing.T) {
 			t.Parallel()
-			dir := filepath.Join(*releasedFolders, entry.Name())
 			genesis, archive := readIn(dir, "genesis.json"), readIn(dir, ArchiveFile)
 			p, err := verifyWith(genesis, archive)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if must(p.expected.file(DocumentFile)).hash != string(readIn(dir, DocumentFile+".sha256")) {
-				t.Error("the document differs")
+			archivedJSON := unpack(archive)[JSONFile]
+			if !bytes.Contains(archivedJSON, []byte(p.Fingerprint)) || p.ArchivedJSON != Uncovered {
+				t.Errorf("the fingerprint is %s, and the JSON has the match %d", p.Fingerprint, p.ArchivedJSON)
 			}
-			if match, err := p.Compare(bytes.NewReader(readIn(dir, WorkbookFile)), WorkbookFile); match != Recomputed {
-				t.Error("the workbook", err)
+			for file, content := range map[string][]byte{WorkbookFile: readIn(dir, WorkbookFile), JSONFile: archivedJSON} {
+				if match, err := p.Compare(bytes.NewReader(content), file); match != Uncovered {
+					t.Errorf("%s has the match %d: %v", file, match, err)
+				}
 			}
-			if again, err := verifyWith(genesis, fileOf(p, ArchiveFile)); err != nil || again.Fingerprint != p.Fingerprint {
+			again, err := verifyWith(genesis, fileOf(p, ArchiveFile))
+			if err != nil || again.Fingerprint != p.Fingerprint || again.ArchivedJSON != Recomputed {
 				t.Errorf("written again, it fails or has another fingerprint: %v", err)
 			}
+
+			// An altered JSON changes nothing of what the bundles say.
 			altered := unpack(archive)
 			altered.replace(JSONFile, "do not confirm", "confirm")
-			if _, err := verifyWith(genesis, altered.pack()); err == nil {
-				t.Error("an altered sentence passes")
+			if got, err := verifyWith(genesis, altered.pack()); err != nil || !bytes.Equal(fileOf(got, JSONFile), fileOf(p, JSONFile)) {
+				t.Errorf("an altered JSON changes the result: %v", err)
 			}
 		})
-	}
-}
-
-func TestReleasedRendererImportsNoWording(t *testing.T) {
-	allowed := []string{
-		"ledger", "ledger/advisory", "ledger/provenance", "ledger/rules", "proto/custody/v1",
-		"golang.org/x/text/unicode/rangetable", "google.golang.org/protobuf/reflect/protoreflect",
-	}
-	pkg := must(build.ImportDir("released", 0))
-	for _, path := range pkg.Imports {
-		name := strings.TrimPrefix(path, "github.com/custodyledger/custodyledger/")
-		if strings.Contains(path, ".") && !slices.Contains(allowed, name) {
-			t.Errorf("it imports %s", path)
-		}
-	}
-	for _, file := range pkg.GoFiles {
-		if bytes.Contains(readIn("released", file), []byte(".Text()")) {
-			t.Errorf("%s uses the wording of package advisory", file)
-		}
 	}
 }

@@ -20,16 +20,10 @@ import (
 // documents are the files that have wording.
 var documents = []string{DocumentFile, WorkbookFile, JSONFile}
 
-type renderer interface {
-	WriteDocument(io.Writer) error
-	WriteWorkbook(io.Writer) error
-	WriteJSON(io.Writer) error
-}
-
-// rendering is a declaration in the words of one release. It renders each file once.
+// rendering renders each file of a declaration once.
 type rendering struct {
-	renderer
-	files sync.Map // of func() (*rendered, error), by file name
+	declaration *Declaration
+	files       sync.Map // of func() (*rendered, error), by file name
 }
 
 // rendered is a file, compressed because the JSON of a large stock has 100 MB.
@@ -96,7 +90,8 @@ func (r *rendering) file(name string) (*rendered, error) {
 }
 
 func (r *rendering) render(name string) (*rendered, error) {
-	write := map[string]func(io.Writer) error{DocumentFile: r.WriteDocument, WorkbookFile: r.WriteWorkbook, JSONFile: r.WriteJSON}[name]
+	d := r.declaration
+	write := map[string]func(io.Writer) error{DocumentFile: d.WriteDocument, WorkbookFile: d.WriteWorkbook, JSONFile: d.WriteJSON}[name]
 	if write == nil {
 		return nil, fmt.Errorf("a declaration has no document %q", name)
 	}

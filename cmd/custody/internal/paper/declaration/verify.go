@@ -3,19 +3,15 @@ package declaration
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"io/fs"
 	"math"
-	"slices"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration/released"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/meter"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/advisory"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 )
 
@@ -45,19 +41,13 @@ func VerifyFolder(ctx context.Context, folder fs.FS, verify bundleVerifier, visi
 }
 
 func (a *archive) verify(ctx context.Context, verify bundleVerifier, visit Visitor) (*Proof, error) {
-	var frozen released.Builder
-	read := func(i *provenance.Item) {
-		if a.Format == releasedFormat {
-			frozen.Add(i.Graph(), i)
-		}
-	}
 	batches := make([]*Batch, len(a.Bundles)+len(a.Summaries))
 	step := meter.Begin(ctx, "Checking the records of the goods", a.itemsCount())
 	defer step.End()
 	for i := range batches {
 		var err error
 		if len(a.Bundles) > 0 {
-			batches[i], err = a.bundleBatch(i, verify, read, visit)
+			batches[i], err = a.bundleBatch(i, verify, visit)
 		} else {
 			batches[i], err = a.summaryBatch(i, verify)
 		}
@@ -77,22 +67,21 @@ func (a *archive) verify(ctx context.Context, verify bundleVerifier, visit Visit
 		}
 	}
 	p.Signers = a.signers
-	if a.Format == releasedFormat {
-		if err := p.expectReleased(&frozen); err != nil {
-			return nil, fmt.Errorf("%s was edited: %w", manifestFile, err)
-		}
-	}
 	claimed, err := a.open(JSONFile, math.MaxUint64) // Compare bounds it
 	if err != nil {
 		return nil, err
 	}
 	defer claimed.Close()
+	if a.Format == releasedFormat {
+		p.ArchivedJSON = Uncovered
+		return p, nil
+	}
 	if p.ArchivedJSON, err = p.Compare(claimed, JSONFile); err != nil {
 		return nil, fmt.Errorf("%s in the archive %w", JSONFile, err)
 	}
-	if p.ArchivedJSON == Recomputed && a.Format == manifestFormat {
+	if p.ArchivedJSON == Recomputed {
 		// Compare accepts this program's wording, which must not stand in for the file that was signed.
-		if own, err := p.expected.file(JSONFile); err != nil || own.hash != a.Files[JSONFile] {
+		if own, err := p.rendering.file(JSONFile); err != nil || own.hash != a.Files[JSONFile] {
 			return nil, fmt.Errorf("%s in the archive is not the file that the manifest records", JSONFile)
 		}
 	}
@@ -116,7 +105,7 @@ func (m *manifest) itemsCount() (count int) {
 
 type bundleVerifier = func(file []byte) (*bundle.Report, error)
 
-func (a *archive) bundleBatch(index int, verify bundleVerifier, read func(*provenance.Item), visit Visitor) (_ *Batch, err error) {
+func (a *archive) bundleBatch(index int, verify bundleVerifier, visit Visitor) (_ *Batch, err error) {
 	listed, name := a.Bundles[index], bundleName(index)
 	ids := make([]ledger.ItemID, len(listed.Items))
 	for i, text := range listed.Items {
@@ -148,7 +137,7 @@ func (a *archive) bundleBatch(index int, verify bundleVerifier, read func(*prove
 		}
 		s.Summaries = proved.Summaries
 	}
-	b, err := s.extract(ids, read)
+	b, err := s.extract(ids)
 	if err == nil && visit != nil {
 		err = s.visitItems(b, visit)
 	}
@@ -194,34 +183,6 @@ func (a *archive) readSummaries(index int, hash string, verify bundleVerifier) (
 func inMember(name string, err error) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
-	}
-	return nil
-}
-
-// expectReleased makes Compare expect the documents of c7ac53a6. Write repeats them, unless they may lack a
-// warning, or call pearls mined.
-func (p *Proof) expectReleased(b *released.Builder) error {
-	ownWord, err := json.Marshal(p.manifest.Declarant)
-	if err != nil {
-		return err
-	}
-	d, err := b.Declaration(ownWord, p.Fingerprint)
-	if err != nil {
-		return err
-	}
-	p.expected = &rendering{renderer: d}
-	warned := map[[2]string]bool{}
-	for _, c := range d.Warnings {
-		for _, item := range c.Items {
-			warned[[2]string{c.Code, item}] = true
-		}
-	}
-	isNew := func(c *Cause) bool {
-		return slices.ContainsFunc(c.Items, func(item string) bool { return !warned[[2]string{c.Code, item}] })
-	}
-	hasPearls := slices.ContainsFunc(p.Totals, func(t *Total) bool { return t.Kind == harvested })
-	if !slices.ContainsFunc(p.Warnings.Adverse(), isNew) && len(p.againstStatements) == 0 && !hasPearls {
-		p.output = p.expected
 	}
 	return nil
 }

@@ -38,7 +38,6 @@ func save(name string, genesis []byte, own Declarant, batches ...*Batch) {
 	write("genesis.json", genesis)
 	write(ArchiveFile, fileOf(p, ArchiveFile))
 	write(WorkbookFile, fileOf(p, WorkbookFile))
-	write(DocumentFile+".sha256", []byte(hashOf(fileOf(p, DocumentFile))))
 }
 
 func live(g *provenance.Graph) (ids []ledger.ItemID) {
