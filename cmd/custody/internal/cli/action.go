@@ -17,13 +17,12 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -53,9 +52,9 @@ type Action struct {
 	with      []string
 }
 
-// AddFlags adds --yes, --request-id, --dry-run and --wait.
+// AddFlags is AddRequestFlags, and also adds --yes.
 func (c *Action) AddFlags(a *App, cmd *cobra.Command) *cobra.Command {
-	cmd.Flags().BoolVarP(&c.Yes, "yes", "y", false, "do not ask, not even about a report number that another item has too")
+	cmd.Flags().BoolVarP(&c.Yes, "yes", "y", false, "do not ask, and accept every warning, such as a recall or a stolen report number")
 	return c.AddRequestFlags(a, cmd)
 }
 
@@ -67,9 +66,10 @@ func StrictFlag(cmd *cobra.Command, strict *bool) {
 	cmd.Flags().BoolVar(strict, "strict", false, "sign nothing for goods that have a stop, such as a recall, or could not be checked")
 }
 
-// AddRequestFlags adds --request-id, --dry-run and --wait.
+// AddRequestFlags adds --request-id, --accept, --dry-run and --wait.
 func (c *Action) AddRequestFlags(a *App, cmd *cobra.Command) *cobra.Command {
 	RequestIDFlag(cmd, &c.requestID)
+	a.AcceptFlag(cmd)
 	a.DryRunFlag(cmd)
 	a.RecordsOne(cmd)
 	return cmd
@@ -197,7 +197,6 @@ func (c *Action) terms(a *App) (*shop.Service, outbox.Terms, error) {
 		Decide:       func(b *planning.Batch) error { return c.confirm(a, b) },
 		Key:          key,
 		Strict:       c.strict,
-		LedgerJudges: a.OldScript(),
 		TakesPart:    c.TakesPart,
 		Attended:     c.asks(a) || a.Interactive() && s.Secret() == nil,
 		Cosign:       &outbox.Cosigning{ByFile: c.Draft != "", Keys: c.with},
@@ -208,7 +207,7 @@ func (c *Action) terms(a *App) (*shop.Service, outbox.Terms, error) {
 // asks reports whether a person decides on the warnings.
 func (c *Action) asks(a *App) bool { return a.Interactive() && !c.Yes }
 
-// confirm returns nil if all warnings are accepted: by a person, by --yes, or because a released script did not stop at them.
+// confirm returns nil if all warnings are accepted: by a person, by a flag, or because they are routine.
 func (c *Action) confirm(a *App, b *planning.Batch) error {
 	if c.Planned != nil {
 		if err := c.Planned(b.Plans); err != nil {
@@ -235,7 +234,7 @@ func (c *Action) confirm(a *App, b *planning.Batch) error {
 
 // warningText adds the next step to a routine warning. That of any other is for when it stops the command.
 func warningText(w business.Warning) string {
-	if w.Routine || slices.Contains([]fault.Code{workshop.LinesLost, screening.GoodsFlagged, stock.GoodsListed}, w.Code) {
+	if w.Routine || slices.Contains([]fault.Code{workshop.LinesLost, screening.GoodsFlagged, stock.GoodsListed, retail.AllPiecesGo}, w.Code) {
 		return Advised([]business.Warning{w})[0]
 	}
 	return w.Message
@@ -263,26 +262,14 @@ func confirmByAsking(a *App, d planning.Decision) error {
 	return a.Confirm(strings.Join(append(lines, d.Question), "\n"))
 }
 
-// stopScripts are the warnings that need --yes even where other warnings let a script go on.
-var stopScripts = []fault.Code{
-	typedgoods.GrownReport, workshop.LinesLost, registry.UnlikelyWeight, business.SoldBefore, registry.DeliveredBefore, holding.Further,
-	screening.GoodsFlagged, stock.GoodsListed,
-}
-
 func (c *Action) confirmUnasked(a *App, d planning.Decision) error {
+	if err := a.CheckUnasked(d.Warnings, c.Yes); err != nil {
+		return err
+	}
 	for _, w := range d.Warnings {
-		switch {
-		case w.Code == planning.Irreversible:
-			isUnconfirmed := a.OldScript() && !c.Yes
-			willRecord := d.Obstacle == nil && !a.DryRun
-			if isUnconfirmed && willRecord && a.Output != "json" {
-				a.Warn(fmt.Errorf("a terminal would have asked %q; say --yes to do without this warning", d.Question))
-			}
-		case w.Code == planning.PartlyExposed: // the command explains it at length
-		case w.Routine, c.Yes, w.Code == planning.PaymentMismatch, a.OldScript() && !slices.Contains(stopScripts, w.Code):
+		isToldElsewhere := w.Code == planning.Irreversible || w.Code == planning.PartlyExposed || w.Code == retail.SaleWaits
+		if !isToldElsewhere {
 			a.warnOf(w)
-		default:
-			return w.Err()
 		}
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 )
 
-const checkTheStone = "Nothing was signed. Check the stone against its report; say --yes to go on all the same."
+const checkTheStone = "Check the stone against its report."
 
 const sellFromMemo = "If it is on memo, you can sell it to a customer now: custody sell $item --from-memo"
 
@@ -18,7 +18,7 @@ var dealerAdvice = advice{
 	planning.DuplicateNumber: checkTheStone,
 	typedgoods.GrownReport:   checkTheStone,
 	planning.StolenNumber:    checkTheStone,
-	planning.BuyerIsMember:   "Use 'custody send --mode sale', or say --yes if this is a private customer.",
+	planning.BuyerIsMember:   "Use 'custody send --mode sale', unless this is a private customer.",
 
 	planning.GoodsStopped:    "Nothing was signed, because of --strict. Ask your association about these goods.",
 	planning.GoodsNotChecked: "Nothing was signed, because of --strict. Try again later; memo goods are never checked in full.",

@@ -22,7 +22,7 @@ var standingAdvice = advice{
 	syncing.AdmissionLost: "Ask your association to record it again, or for a new invitation; 'custody join' then keeps your party id and your book. " +
 		"If you joined by a request file, hand that in again.",
 	business.LostInRecovery: "'custody book lost' lists your lost entries, and records them again with --record.",
-	business.SoldBefore:     "Nothing was signed. 'custody book lost' shows what is missing; say --yes if that sale no longer holds.",
+	business.SoldBefore:     "'custody book lost' shows what is missing.",
 	business.EntriesLost + "/other-step": "'custody book lost' says what to do about each. " +
 		"'custody book lost --dismiss ID' takes a settled one off the list.",
 	feed.LedgerWentBack: "Run 'custody inbox' to see whether entries of yours are lost, and tell your association. Then start 'custody watch' again.",

@@ -44,8 +44,9 @@ type App struct {
 	// same, for example because the answer was an old one.
 	AfterOutput error
 	// Omitted has the chosen items that the output leaves out; see Omit.
-	Omitted records.Omissions
-	DryRun  bool // --dry-run
+	Omitted  records.Omissions
+	DryRun   bool     // --dry-run
+	accepted []string // --accept
 	// writes tells whether the command records events.
 	writes bool
 
@@ -62,7 +63,7 @@ type App struct {
 	isInbox      bool // see InboxShop
 	synced       bool
 	syncErr      error
-	naming       string             // see Everyday and KeepsIDs
+	keepsIDs     bool               // see KeepsIDs
 	typedName    bool               // an argument was a name, not an id
 	items        []ledger.ItemID    // that the arguments named
 	leftOut      []*holding.LeftOut // the other pieces of the stock numbers that they named
@@ -123,8 +124,8 @@ func (a *App) close() {
 func (a *App) prepare(cmd *cobra.Command, _ []string) error {
 	a.running = cmd
 	a.writes = cmd.Annotations[recording] != ""
-	for above := cmd; above != nil && a.naming == ""; above = above.Parent() {
-		a.naming = above.Annotations[naming]
+	for above := cmd; above != nil && !a.keepsIDs; above = above.Parent() {
+		a.keepsIDs = above.Annotations[keepsIDs] != ""
 	}
 	if a.Output != "text" && a.Output != "json" {
 		return Usage(cmd, "--output %q: expected text or json", a.Output)
@@ -154,7 +155,6 @@ func (a *App) alone(root *cobra.Command, _ []string) error {
 	if err != nil || inbox == root || !a.Joined() {
 		return root.Help()
 	}
-	a.naming = byName
 	inbox.SetContext(root.Context())
 	return inbox.RunE(inbox, nil)
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -18,6 +19,23 @@ import (
 // DryRunFlag adds --dry-run.
 func (a *App) DryRunFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&a.DryRun, "dry-run", false, "check and show what would be recorded; nothing is signed or sent")
+}
+
+// AcceptFlag adds --accept.
+func (a *App) AcceptFlag(cmd *cobra.Command) {
+	cmd.Flags().StringSliceVar(&a.accepted, "accept", nil, "in a script: go on despite the warning with this `code`, such as recalled")
+}
+
+// CheckUnasked returns an error if a warning stops a command that asks nobody. yes accepts all warnings. A dry run
+// signs nothing, and so only lists them.
+func (a *App) CheckUnasked(warnings []business.Warning, yes bool) error {
+	err := business.Consent{All: yes || a.DryRun, Codes: a.accepted}.Check(warnings)
+	if open, ok := errors.AsType[*business.NotAccepted](err); ok && a.Output != "json" {
+		for _, w := range open.Warnings[1:] { // the error tells of the first one
+			a.Warn(errors.New(w.Message))
+		}
+	}
+	return err
 }
 
 // Preview is the output of a dry run.

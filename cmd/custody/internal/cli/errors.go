@@ -37,6 +37,8 @@ type errorReport struct {
 	// Happened says all that a person needs, where more is known than the reason.
 	Happened string              `json:"happened,omitempty"`
 	Concerns []stock.ItemConcern `json:"concerns,omitempty"` // with --strict
+	// Accept has the codes that --accept needs for the command to go on.
+	Accept []string `json:"accept,omitempty"`
 
 	aboutField string // Message without the flag that it begins with; empty if it begins with none
 }
@@ -131,6 +133,10 @@ func (a *App) reportOf(err error) errorReport {
 	}
 	if own := new(ExitError); errors.As(err, &own) && own.Hint != "" {
 		f.Hint = own.Hint
+	}
+	if open, ok := errors.AsType[*business.NotAccepted](err); ok {
+		f.Accept = open.Codes()
+		f.Hint = words.Join(" ", f.Hint, "Nothing was signed. To go on all the same, add --accept "+strings.Join(f.Accept, ",")+".")
 	}
 	return f
 }
@@ -228,19 +234,19 @@ func (a *App) report(err error) {
 		}{f})
 		return
 	}
-	if (f.Code == proof.OwnersProve || f.Exit == ExitUnreachable) && a.naming == byID { // the ids that such a command keeps are in its links
-		a.naming = ""
+	if f.Code == proof.OwnersProve || f.Exit == ExitUnreachable { // the ids that such a command keeps are in its links
+		a.keepsIDs = false
 	}
 	var text strings.Builder
 	if f.Happened != "" && !a.ShowsIDs() {
 		f = errorReport{Message: f.Happened, Hint: f.Hint}
 	}
-	if !a.OldScript() {
+	if !a.ShowsIDs() {
 		f.Node, f.Field = "", ""
 	}
 	f.write(&text)
 	fmt.Fprint(a.Err, a.Named(text.String()))
-	if !a.OldScript() {
+	if !a.ShowsIDs() {
 		fmt.Fprint(a.Err, words.Meanings(text.String(), "ledger", "private book"))
 	}
 }

@@ -2,9 +2,7 @@ package cli
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 
 	"github.com/spf13/cobra"
@@ -39,17 +37,13 @@ func (l *LabelFlags) Add(cmd *cobra.Command) {
 func (l *LabelFlags) Read(a *App) (label business.Label, err error) {
 	label = business.Label{Stock: l.Stock, Name: words.OneLine(l.Name), Details: map[string]string{"size": l.Size, "model": l.Model, "note": l.Note}}
 	maps.DeleteFunc(label.Details, func(_, value string) bool { return value == "" })
-	if label.Price, err = a.Price(l.Price); err != nil || l.Photo == "" {
+	if label.Price, err = a.ParsePrice(l.Price); err != nil || l.Photo == "" {
 		return label, err
 	}
 	picture, err := keyfile.ReadLimited(l.Photo, book.PictureBytesMax)
-	if err = cmp.Or(err, book.CheckPicture(picture)); err == nil {
-		label.Picture = picture
-		return label, nil
+	if err = cmp.Or(err, book.CheckPicture(picture)); err != nil {
+		return label, fmt.Errorf("--photo: %w", err)
 	}
-	if a.OldScript() && !errors.Is(err, fs.ErrNotExist) {
-		a.Warn(fmt.Errorf("--photo is not kept: %w", err))
-		return label, nil
-	}
-	return label, fmt.Errorf("--photo: %w", err)
+	label.Picture = picture
+	return label, nil
 }

@@ -21,18 +21,10 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
 
-const (
-	naming = "naming"
-	byName = "by name"
-	byID   = "by id"
-)
-
-// Everyday marks a command that no released script can have used: it prints names, and stops at
-// doubt even without a terminal.
-func Everyday(cmd *cobra.Command) *cobra.Command { return annotate(cmd, naming, byName) }
+const keepsIDs = "keeps ids"
 
 // KeepsIDs marks a command, and those below it, whose purpose is to show ids.
-func KeepsIDs(cmd *cobra.Command) *cobra.Command { return annotate(cmd, naming, byID) }
+func KeepsIDs(cmd *cobra.Command) *cobra.Command { return annotate(cmd, keepsIDs, "yes") }
 
 func annotate(cmd *cobra.Command, key, value string) *cobra.Command {
 	if cmd.Annotations == nil {
@@ -42,16 +34,13 @@ func annotate(cmd *cobra.Command, key, value string) *cobra.Command {
 	return cmd
 }
 
-// OldScript tells whether a command that scripts may rely on runs without a terminal.
-func (a *App) OldScript() bool { return a.naming != byName && !a.Interactive() }
-
 // ShowsIDs tells whether output has ids in full: in JSON, with --ids, and for a script that
 // names its key file and gives ids itself.
 func (a *App) ShowsIDs() bool {
-	return a.wantsIDs() || a.OldScript() && a.Profile == nil && !a.typedName
+	return a.wantsIDs() || !a.Interactive() && a.Profile == nil && !a.typedName
 }
 
-func (a *App) wantsIDs() bool { return a.IDs || a.Output == "json" || a.naming == byID }
+func (a *App) wantsIDs() bool { return a.IDs || a.Output == "json" || a.keepsIDs }
 
 // Named replaces the ids in a text for people with names.
 func (a *App) Named(text string) string {

@@ -31,7 +31,7 @@ func (a *App) RequestKey(id string) (planning.RequestKey, error) {
 	again.AddFlagSet(flags)
 	err := again.ParseAll(a.args, func(f *pflag.Flag, value string) error {
 		global := a.running.InheritedFlags().Lookup(f.Name) != nil && f.Name != "discreet" && f.Name != "public"
-		if !global && !slices.Contains([]string{"request-id", "yes", "strict", "dry-run", "wait", "queue"}, f.Name) {
+		if !global && !slices.Contains([]string{"request-id", "yes", "accept", "strict", "dry-run", "wait", "queue"}, f.Name) {
 			values[f.Name] = append(values[f.Name], "--"+f.Name+"="+value)
 		}
 		return nil

@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 )
 
@@ -72,15 +71,7 @@ func (c *Action) confirmStep(a *App, b *planning.Batch) error {
 		}
 		return a.Confirm(question.String() + b.Action.Question)
 	}
-	if at := slices.IndexFunc(warnings, func(w business.Warning) bool { return !w.Routine }); at >= 0 && !c.Yes {
-		return &ExitError{Code: ExitLocal, Err: warnings[at].Err(), Hint: "Nothing was signed. To go on all the same, say --yes."}
-	}
-	for _, w := range warnings {
-		if w.Code != retail.SaleWaits { // the result says so
-			a.warnOf(w)
-		}
-	}
-	return nil
+	return c.confirmUnasked(a, planning.Decision{Warnings: warnings})
 }
 
 type shipped struct {

@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/syncing"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -149,16 +148,6 @@ func (a *App) Contacts() map[ledger.PartyID]string {
 		return nil
 	}
 	return a.shop.Names()
-}
-
-// Price reads --price. An old command line in a script keeps a price that cannot be read as it is.
-func (a *App) Price(text string) (money.Price, error) {
-	price, err := a.ParsePrice(text)
-	if err != nil && a.OldScript() {
-		a.Warn(fmt.Errorf("kept as typed: %w", err))
-		return money.Stored(text), nil
-	}
-	return price, err
 }
 
 // ShopCommand makes a command without flags that works in the party's own shop.

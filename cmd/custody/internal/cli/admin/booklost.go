@@ -131,7 +131,7 @@ func bookLostCommand(a *cli.App) *cobra.Command {
 	a.DryRunFlag(cmd)
 	cmd.MarkFlagsMutuallyExclusive("dry-run", "dismiss")
 	cmd.MarkFlagsMutuallyExclusive("record", "dismiss")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 // chooseLosses returns the named losses, or all, in the order in which to record them.

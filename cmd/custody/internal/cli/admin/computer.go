@@ -22,7 +22,7 @@ func Computer(a *cli.App) *cobra.Command {
 		removeComputerCommand(a),
 	)
 	cmd.Aliases = []string{"clerk"}
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 func admitComputerCommand(a *cli.App) *cobra.Command {

@@ -39,12 +39,12 @@ CUSTODY_AGENT=off has each command ask instead.`,
 		},
 	}
 	cmd.Flags().DurationVar(&lifetime, "for", account.AgentLifetime, "how long")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 // Lock is 'custody lock'.
 func Lock(a *cli.App) *cobra.Command {
-	return cli.Everyday(&cobra.Command{
+	return &cobra.Command{
 		Use:   "lock",
 		Short: "Lock your keys: the next signature asks for the passphrase",
 		RunE: func(*cobra.Command, []string) error {
@@ -59,7 +59,7 @@ func Lock(a *cli.App) *cobra.Command {
 			}
 			return a.Say("Locked. The next signature asks for the passphrase.")
 		},
-	})
+	}
 }
 
 // Agent is the command that App.AgentCommand runs.

@@ -72,7 +72,7 @@ If such a shop has lost its sheet and still knows its passphrase, --new-sheet ma
 	cmd.MarkFlagsMutuallyExclusive("reprint", "keep")
 	cmd.MarkFlagsMutuallyExclusive("reprint", "compromised")
 	cli.WorkFactorFlag(cmd, &request.Key.WorkFactor)
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 type backupList struct {

@@ -35,7 +35,7 @@ association find the draft in 'custody inbox', and sign it with 'custody counter
 	addSecondFlag(a, cmd, &action, &typed.Second)
 	cmd.AddCommand(a.MemberList("Association: list the accreditations in force", &office.MemberQuery{Accredited: true}))
 	cmd.AddCommand(accreditRevokeCommand(a))
-	return cli.Everyday(addYesFlag(a, cmd, &action))
+	return addYesFlag(a, cmd, &action)
 }
 
 func documentKinds(text string) (kinds []custodyv1.DocumentKind, err error) {
@@ -63,5 +63,5 @@ func accreditRevokeCommand(a *cli.App) *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&typed.ForCause, "for-cause", false, "association: its earlier documents are in doubt too")
-	return cli.Everyday(addYesFlag(a, cmd, &action))
+	return addYesFlag(a, cmd, &action)
 }

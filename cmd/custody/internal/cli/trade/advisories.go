@@ -47,7 +47,7 @@ corrections on the lots that the item came from.`,
 	cmd.AddCommand(a.ShopCommand("done ITEM...", "Take the concerns of items out of your inbox once you have dealt with them", markHandled))
 	cmd.AddCommand(caseListCommand(a, "unconfirmed", office.Findings, "unconfirmed finding",
 		"Association: list the findings that no accredited issuer has confirmed"))
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 func markHandled(_ context.Context, a *cli.App, _ *shop.Service, args []string) error {

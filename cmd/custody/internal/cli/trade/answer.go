@@ -96,7 +96,8 @@ gives your record its values, and then files the answer.`,
 	f.BoolVar(&amend, "amend", false, "amend your record to the supplier's answers that contradict it, and file them")
 	f.BoolVar(&run.check, "check", false, "only show what would change; nothing is signed or sent")
 	f.BoolVarP(&run.yes, "yes", "y", false, "do not ask")
+	a.AcceptFlag(cmd)
 	a.DryRunFlag(cmd)
 	cli.Records(cmd)
-	return cli.Everyday(cmd)
+	return cmd
 }

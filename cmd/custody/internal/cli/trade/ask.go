@@ -67,7 +67,7 @@ When the workbook comes back, give it or the saved e-mail to 'custody import'.`,
 	cmd.Flags().StringVar(&to, "to", "", "the supplier's e-mail `address`; it is remembered")
 	cmd.Flags().StringVar(&passOn, "pass-on", "", "`on` or off: whether customers' questions go to your suppliers among the members by themselves")
 	cmd.Flags().StringVar(&folder, "out", ".", "`folder` for the files; none is overwritten")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 func gapsToAsk(ctx context.Context, s *shop.Service, supplierName string, all, sold bool) ([]*origin.SupplierGaps, error) {

@@ -48,7 +48,7 @@ Fill in the column verdict of the --csv file, and give it to 'custody attest ans
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "also those that you have answered")
 	cmd.Flags().StringVar(&table, "csv", "", "new `file` to write the list to")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 type copyList struct {
@@ -125,7 +125,7 @@ row has, is neither confirmed nor denied: it is listed for you to look at.`,
 	cli.EncodingFlag(cmd, &encoding)
 	a.DryRunFlag(cmd)
 	cmd.Flags().BoolVarP(&action.Yes, "yes", "y", false, "do not ask")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 func readRecords(a *cli.App, tables []string, encoding, folder string) (records []origin.IssuerRecord, err error) {

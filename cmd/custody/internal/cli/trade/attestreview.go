@@ -41,5 +41,5 @@ their owner writes with 'custody bundle'. You are shown the filing before you si
 	cli.Parsed(cmd, &typed.Event, ledger.ParseEventID, "event", "`event` id of the filing, if several have that number")
 	cli.Parsed(cmd, &typed.OriginalSHA256, a.HashFile, "file", "your own `file`, to compare with the copy")
 	cmd.Flags().BoolVarP(&action.Yes, "yes", "y", false, "do not ask, not even if the copy names another issuer")
-	return cli.Everyday(action.AddRequestFlags(a, cmd))
+	return action.AddRequestFlags(a, cmd)
 }

@@ -76,7 +76,7 @@ Names, invoices and files stay in your private book. Nothing is signed or sent.`
 	flags.add(cmd, "")
 	cmd.Flags().StringVar(&supplier, "of-supplier", "", "choose the goods that have this supplier's `name` now")
 	cmd.Flags().StringVar(&invoice, "of-invoice", "", "choose the goods that have this invoice `number` now")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 type boughtFlags struct {

@@ -58,7 +58,7 @@ text that your customs broker asks for. An empty text ("") removes either.`,
 	cmd.Flags().StringVar(&form, "form", "", "the `form` that --wording is for, such as us-jewelry; see 'custody paper --help'")
 	cmd.Flags().StringVar(&wording, "wording", "", "your own `text` for the statement of that form")
 	cmd.MarkFlagsRequiredTogether("form", "wording")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 type letterhead struct {

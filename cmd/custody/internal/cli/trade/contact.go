@@ -24,7 +24,7 @@ func Contact(a *cli.App) *cobra.Command {
 		a.ShopCommand("remove PARTY", "Forget a business's name", removeContact),
 	)
 	cmd.Aliases = []string{"contacts"}
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 type contacts struct {

@@ -127,7 +127,7 @@ Your key signs the proof, and the associations confirm that the key is yours.`,
 	flags.BoolVar(&r.NameSuppliers, "suppliers", false, "name suppliers, their invoices and other owners in the files")
 	flags.BoolVar(&unsigned, "unsigned", false, "do not sign the proof, as for a draft")
 	flags.StringVar(&folder, "out", "", "`folder` to write; it must not exist yet; default: declaration-DATE")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 // valuesByLine reads the values of a flag, each "VALUE" or "GOODS=VALUE".

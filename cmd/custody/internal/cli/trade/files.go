@@ -48,7 +48,7 @@ func Files(a *cli.App) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&save, "save", "", "`name` of the file to save, or the code before it in the list")
 	cmd.Flags().StringVar(&out, "out", "", "`file` to write; it must not exist yet; default: its own name")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 type fileList struct {

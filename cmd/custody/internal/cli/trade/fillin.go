@@ -33,7 +33,7 @@ with --bill-incomplete, in the words of 'custody register'.`,
 	f.StringArrayVar(&typed.Added, "bill", nil, "a `line` that describes a further part; may be repeated")
 	f.BoolVar(&typed.Complete, "bill-complete", false, "all parts are now listed")
 	action.Add(cmd)
-	return cli.Everyday(addYesFlag(a, cmd, &action))
+	return addYesFlag(a, cmd, &action)
 }
 
 // addYesFlag adds --yes, --request-id, --dry-run and --wait to a command that asks only whether to sign.

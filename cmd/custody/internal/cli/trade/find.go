@@ -17,7 +17,7 @@ import (
 
 // Find is 'custody find'.
 func Find(a *cli.App) *cobra.Command {
-	return cli.Everyday(&cobra.Command{
+	return &cobra.Command{
 		Use:   "find WORDS...",
 		Short: "Search your goods, past sales and address book by anything",
 		Long: `Search what you have, had and are offered by stock number, report number, weight, shape,
@@ -28,7 +28,7 @@ it is reported stolen, and which association to call. A node answers 200 such qu
 laboratory makes it one question instead of three.`,
 		Example: "  custody find 0.7 oval\n  custody find GIA 2300000017",
 		RunE:    func(cmd *cobra.Command, args []string) error { return find(cmd.Context(), a, strings.Join(args, " ")) },
-	})
+	}
 }
 
 type searchResult struct {

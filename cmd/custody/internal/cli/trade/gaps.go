@@ -50,7 +50,7 @@ Base metal, the rest of an alloy and imitation stones are left out.
 		}),
 	}
 	cmd.Flags().BoolVar(&r.rows, "rows", false, "show every item and material")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 type gapList struct {

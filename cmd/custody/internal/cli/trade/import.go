@@ -117,6 +117,7 @@ Headers are recognized as the trade writes them. For others, --column takes:
 	}
 	flags.add(cmd)
 	cmd.Flags().BoolVar(&a.ToLeader, "to-leader", false, "send to the leading node, which is faster; it may be another association's, and sees who calls")
+	a.AcceptFlag(cmd)
 	a.DryRunFlag(cmd)
 	cli.Records(cmd)
 	return cmd

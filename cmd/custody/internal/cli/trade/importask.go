@@ -145,6 +145,11 @@ func (i *listImport) Choose() error {
 
 // Review implements request.ListReviewer.
 func (i *listImport) Review(preview request.ListPreview) (request.Verdict, error) {
+	if !i.asks {
+		if err := i.app.CheckUnasked(preview.Warnings, i.flags.yes); err != nil {
+			return 0, err
+		}
+	}
 	if err := i.confirmCorrections(preview.Corrections); err != nil {
 		return 0, err
 	}

@@ -123,11 +123,6 @@ func (i *listImport) askChoices(ctx context.Context) error {
 
 // confirmCorrections has the planned corrections and sales confirmed.
 func (i *listImport) confirmCorrections(planned *stockimport.Corrections) error {
-	for _, w := range planned.Warnings {
-		if !w.Routine && !i.asks && !i.flags.yes {
-			return w.Err()
-		}
-	}
 	i.app.Advise(planned.Warnings)
 	if !i.asks || len(planned.Questions)+len(planned.Sales) == 0 {
 		return nil

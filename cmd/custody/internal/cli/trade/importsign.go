@@ -45,7 +45,7 @@ func (i *listImport) register(ctx context.Context) error {
 	if r.Migrated, err = s.Intake.MigrateImports(r.File, i.flags.journal, i.flags.openings); err != nil {
 		return err
 	}
-	list := request.List{Import: i.Import, AsksForThefts: i.asks, Options: stockimport.ImportOptions{
+	list := request.List{Import: i.Import, Options: stockimport.ImportOptions{
 		OpeningsFile: cli.OpeningsFile(i.flags.openings),
 		OnWait:       func() { i.say("Another import is running; waiting for it to end.") },
 		OnRow:        i.noteRow,

@@ -30,7 +30,7 @@ import (
 // Inbox is 'custody inbox', and 'custody' alone.
 func Inbox(a *cli.App) *cobra.Command {
 	var keepWords bool
-	cmd := cli.Everyday(&cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "inbox",
 		Short: "Show what is waiting for you, out on memo, late or contested; 'custody' alone does too",
 		Long: `Show what was sent to you, what is late or contested, and what is on memo with whom.
@@ -103,7 +103,7 @@ and the disputes, unconfirmed findings and thefts that concern its members.`,
 			}
 			return cmp.Or(a.Print(r), unnumbered)
 		}),
-	})
+	}
 	cmd.Flags().BoolVar(&keepWords, "keep-words", false, "stop listing the names and notes that an earlier version may have changed")
 	return cmd
 }

@@ -57,5 +57,5 @@ func Label(a *cli.App) *cobra.Command {
 	}
 	flags.Add(cmd)
 	addPurchaseFlags(a, cmd, &cost, &invoice)
-	return cli.Everyday(cmd)
+	return cmd
 }

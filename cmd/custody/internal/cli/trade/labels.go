@@ -59,7 +59,7 @@ stone, report number, and a QR code with a link as 'custody share-link' makes it
 	cmd.Flags().StringVar(&search, "search", "", "only stock that has all these `words`")
 	cmd.Flags().StringVar(&paper, "paper", "", "`sheet`: a4 or letter; default: that of your country")
 	cli.Require(cmd, "html")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 type labelsResult struct {

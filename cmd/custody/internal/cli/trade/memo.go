@@ -31,7 +31,7 @@ them until when. If the other buys them: 'custody send ITEM --mode memo-to-sale'
 	})
 	cli.FlagAliases(cmd, "until", "for", "days")
 	cli.Require(cmd, "to", "until")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 // Return is 'custody return'.
@@ -45,5 +45,5 @@ func Return(a *cli.App) *cobra.Command {
 		RunE:  func(cmd *cobra.Command, args []string) error { return send(a, args, flags) },
 	}
 	flags.add(a, cmd)
-	return cli.Everyday(cmd)
+	return cmd
 }

@@ -42,7 +42,7 @@ prepare; whatever is signed or changed, you confirm on this computer.`,
 	cmd.Flags().BoolVar(&o.Launched, "launch", false, "as a double-click does: use the app that is running, and keep an error on the screen")
 	cmd.Flags().StringVar(&o.LAN, "lan", "", "let your phone in; --lan=`IP` chooses among this computer's addresses")
 	cmd.Flags().Lookup("lan").NoOptDefVal = site.AnyLAN
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 func openPage(ctx context.Context, a *cli.App, o web.Options, noBrowser bool) error {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
@@ -69,7 +70,8 @@ func Pay(a *cli.App) *cobra.Command {
 	cmd.MarkFlagsMutuallyExclusive("invoice", "undo")
 	cmd.MarkFlagsMutuallyExclusive("invoice", "sale")
 	cli.RequestIDFlag(cmd, &requestID)
-	return cli.Everyday(cmd)
+	a.AcceptFlag(cmd)
+	return cmd
 }
 
 type paymentChange func(*shop.Service, context.Context, retail.PaymentRequest) (*outbox.Result, error)
@@ -82,6 +84,9 @@ func confirmedPayment(a *cli.App, yes bool) paymentChange {
 			return result, err
 		}
 		if yes || !a.Interactive() {
+			if err := a.CheckUnasked([]business.Warning{{Code: planning.PaymentMismatch, Message: err.Error()}}, yes); err != nil {
+				return nil, err
+			}
 			a.Warn(err)
 		} else if agreed, err := a.Agrees(ctx, err.Error()+"\nNote this payment?"); !agreed {
 			return nil, cmp.Or(err, errors.New("the payment was not noted; run the command again with the right amount"))

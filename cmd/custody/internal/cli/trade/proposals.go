@@ -42,7 +42,7 @@ An origin that was unknown is adopted as your supplier's statement, and restates
 	f.StringVar(&withdraw, "withdraw", "", "take back your own proposal with this `id`")
 	f.BoolVarP(&action.Yes, "yes", "y", false, "do not ask")
 	cmd.MarkFlagsMutuallyExclusive("adopt", "decline", "withdraw")
-	return cli.Everyday(action.AddRequestFlags(a, cmd))
+	return action.AddRequestFlags(a, cmd)
 }
 
 func listProposals(a *cli.App) error {

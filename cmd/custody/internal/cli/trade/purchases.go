@@ -32,7 +32,7 @@ Goods from an imported list are among them if it names their purchase.`,
 	}
 	cmd.Flags().StringVar(&q.From, "from", "", "first `day`, such as 2027-07-10")
 	cmd.Flags().StringVar(&q.To, "until", "", "last `day`")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 type purchaseList struct {

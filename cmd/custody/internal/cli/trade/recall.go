@@ -47,7 +47,7 @@ A recall only warns; to stop an item, use 'custody hold'.`,
 	addSecondFlag(a, cmd, &action, &typed.Second)
 	cmd.AddCommand(caseListCommand(a, "list", office.Recalls, "recall", "Association: list the recalls in force"))
 	cmd.AddCommand(dismissCommand(a, "lift", "Association: lift a recall, together with a second association"))
-	return cli.Everyday(addYesFlag(a, cmd, &action))
+	return addYesFlag(a, cmd, &action)
 }
 
 // fileOrHash returns the parser of a flag that takes a file or its SHA-256.
@@ -78,5 +78,5 @@ func dismissCommand(a *cli.App, verb, short string) *cobra.Command {
 	}
 	cli.Parsed(cmd, &typed.Item, a.Item, "item", "the `item` that the event is about, if any")
 	addSecondFlag(a, cmd, &action, &typed.Second)
-	return cli.Everyday(addYesFlag(a, cmd, &action))
+	return addYesFlag(a, cmd, &action)
 }

@@ -135,7 +135,7 @@ func register(ctx context.Context, a *cli.App, fields typedgoods.Fields, flags *
 	r.Delivery = flags.delivery
 	if flags.label.Photo != "" {
 		// A picture that Read will refuse for its size is not hashed first.
-		if cli.IsLargerThan(flags.label.Photo, book.PictureBytesMax) && !a.OldScript() {
+		if cli.IsLargerThan(flags.label.Photo, book.PictureBytesMax) {
 			return fault.New(fault.Invalid, "photo", "%s has more than %d MB; choose a smaller picture", flags.label.Photo, book.PictureBytesMax>>20)
 		}
 		if r.PhotoSHA256, err = a.HashFile(flags.label.Photo); err != nil {
@@ -157,7 +157,7 @@ func register(ctx context.Context, a *cli.App, fields typedgoods.Fields, flags *
 		// The day's questions may have been used up before signing.
 		untold := slices.ContainsFunc(w.ClaimedElsewhere, func(c format.Claim) bool { return c.Stolen }) &&
 			!slices.ContainsFunc(done.Duplicates, func(d records.Duplicate) bool { return d.Stolen })
-		if done.Duplicates == nil || untold || a.OldScript() {
+		if done.Duplicates == nil || untold {
 			warnOfClaims(a, "", w.ClaimedElsewhere)
 		}
 	}

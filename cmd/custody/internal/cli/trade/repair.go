@@ -31,5 +31,5 @@ Pieces that other shops sold cannot be taken in this way.`,
 	}
 	cmd.Flags().BoolVar(&typed.HandBack, "hand-back", false, "the customer has it again")
 	action.Add(cmd)
-	return cli.Everyday(action.AddFlags(a, cmd))
+	return action.AddFlags(a, cmd)
 }

@@ -93,7 +93,7 @@ A member of your ledger gets no e-mail. Its questions are listed with ids. Answe
 	f.StringVar(&question, "question", "", "answer the member's question with this `id`")
 	f.StringVar(&answer, "origin", "", "with --question: the `origin`, such as Canada or recycled, or else unknown")
 	f.BoolVarP(&action.Yes, "yes", "y", false, "with --question: do not ask")
-	return cli.Everyday(action.AddRequestFlags(a, cmd))
+	return action.AddRequestFlags(a, cmd)
 }
 
 // parseMatches reads the values of --match.

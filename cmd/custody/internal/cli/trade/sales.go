@@ -65,7 +65,7 @@ Your country may set lower ones; this is not legal advice.`,
 	cmd.Flags().BoolVar(&asWorkbook, "xlsx", false, "write an Excel workbook")
 	cmd.MarkFlagsMutuallyExclusive("csv", "xlsx")
 	edit.add(cmd)
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 // cutFileName separates the first argument that ends in .csv or .xlsx from the others.

@@ -56,7 +56,7 @@ To sell to a business, use 'custody send ITEM --to NAME --mode sale'.`,
 	cmd.Flags().BoolVar(&flags.queue, "queue", false, "if no node answers, let the sale wait in your book")
 	cmd.Flags().BoolVar(&flags.recordWaiting, "record-waiting", false, "record the item's queued sale; --to or --invoice chooses among several")
 	cli.FlagAliases(cmd, "to", "customer", "name")
-	return cli.Everyday(flags.AddFlags(a, cmd))
+	return flags.AddFlags(a, cmd)
 }
 
 type saleFlags struct {

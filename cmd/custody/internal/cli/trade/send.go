@@ -124,7 +124,7 @@ func (flags *sendFlags) read(a *cli.App, terms *shipping.Sending) (err error) {
 			return err
 		}
 	}
-	terms.Price, err = a.Price(flags.price)
+	terms.Price, err = a.ParsePrice(flags.price)
 	return err
 }
 

@@ -63,7 +63,7 @@ then goes to the vendor for credit, and scrap to a refiner. 'custody undo NUMBER
 				return flags.CommitShipment(a,
 					func(p *shipping.ShipmentPlan) cli.Result { return shipmentView{Shipment: p.Shipment} }, read)
 			}
-			flags.Yes = true // released scripts get the warnings in the output, with exit code 0
+			flags.Yes = true // a dry run asks nothing, not even who the receiver is
 			done, err := flags.ExecuteShipment(a, read)
 			preview := cli.NewPreview(done)
 			if err != nil || preview.Duplicate {

@@ -19,36 +19,36 @@ import (
 func StockTake(a *cli.App) *cobra.Command {
 	cmd := cli.Group("stock-take", "Scan the shelves, and see what is missing or unexpected",
 		scanCommand(a),
-		cli.Everyday(&cobra.Command{
+		&cobra.Command{
 			Use:     "count ITEM QUANTITY",
 			Short:   "Note how much of a lot or parcel is there",
 			Example: "  custody stock-take count MEL 188\n  custody stock-take count GOLD 41.5g",
 			RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, args []string) error {
 				return printScans(a, s, 1, s.Stocktake.CountLot(args[0], args[1]))
 			}),
-		}),
-		cli.Everyday(&cobra.Command{
+		},
+		&cobra.Command{
 			Use:   "undo CODE",
 			Short: "Remove a wrong scan",
 			RunE: cli.With(a.SyncedShop, func(_ *cobra.Command, s *shop.Service, args []string) error {
 				return printScans(a, s, 0, s.Stocktake.UndoScan(args[0]))
 			}),
-		}),
+		},
 		stockTakeResultCommand(a),
-		cli.Everyday(&cobra.Command{
+		&cobra.Command{
 			Use:   "clear",
 			Short: "Delete all scans, to start a new count",
 			RunE: cli.With(a.OwnShop, func(_ *cobra.Command, s *shop.Service, _ []string) error {
 				return printScans(a, s, 0, s.Stocktake.ClearStockTake())
 			}),
-		}),
+		},
 	)
 	cmd.Long = "Compare the shelves with your book. The scans stay on this computer until you clear them,\nand are the same as on its page. Nothing is signed."
 	return cmd
 }
 
 func scanCommand(a *cli.App) *cobra.Command {
-	return cli.Everyday(&cobra.Command{
+	return &cobra.Command{
 		Use:   "scan [CODE...]",
 		Short: "Note tags, labels or stock numbers as found",
 		Long: `Note goods as found. Without a CODE, read one a line from a scanner or a file, to the end of
@@ -61,7 +61,7 @@ input (Ctrl-D; on Windows Ctrl-Z and Enter). Each is saved before it is shown; a
 			}
 			return printScans(a, s, 0, readScans(a, s))
 		}),
-	})
+	}
 }
 
 // readScans saves codes as they arrive. All that has arrived is one write, so a file is quick.
@@ -169,7 +169,7 @@ func stockTakeResultCommand(a *cli.App) *cobra.Command {
 	cmd.Flags().BoolVar(&csv, "csv", false, "print all lines as CSV")
 	cmd.Flags().StringVar(&xlsx, "xlsx", "", "also write all lines to a new Excel `file`")
 	cmd.MarkFlagsMutuallyExclusive("csv", "xlsx")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 type stockTakeResult struct{ *stocktake.StockTake }

@@ -47,7 +47,7 @@ every command and in the shop app. It is no link, and shows a stranger nothing.`
 	cmd.Flags().StringVar(&r.Search, "search", "", "only stock that has all these `words`")
 	cmd.Flags().BoolVar(&r.WithPrice, "with-price", false, "print the asking price too")
 	cli.Require(cmd, "html")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 type tagsResult struct {

@@ -64,7 +64,7 @@ its QR code to --earlier. That is your own statement, and does not let you read 
 	cmd.Flags().StringArrayVar(&back.with, "set-with", nil, "another `item` that the setter has made into one piece with ITEM; may be repeated")
 	cmd.Flags().StringArrayVar(&back.TakingIn.Add, "setter-added", nil, "`metal` of the setter's own in that piece, such as 'gold 18k 4.2g'")
 	cmd.Flags().Uint32Var(&back.Metal, "lost-of", 0, "of a lighter piece with several metals: the `number` of the one that was worked on")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 func takeBack(a *cli.App, cmd *cobra.Command, item []string, back *TakeBackFlags, flags *registerFlags) (err error) {

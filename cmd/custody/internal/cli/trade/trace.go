@@ -43,7 +43,7 @@ to its own sale, with the buyers to call from its private book.`,
 	cli.Parsed(cmd, &document, fileOrHash(a), "document", "the document as a `file`, or its SHA-256")
 	cmd.Flags().StringVar(&from.Producer, "producer", "", "the `name` of a producer or refiner, as the records have it")
 	cli.Parsed(cmd, &from.Party, a.Party, "party", "a `party` that registered, made, had or documented the goods")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 type traceResult struct {

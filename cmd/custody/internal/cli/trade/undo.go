@@ -68,7 +68,7 @@ it again.`,
 	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask; a sale still needs --never-left")
 	a.DryRunFlag(cmd)
 	cmd.MarkFlagsMutuallyExclusive("sale", "bench", "fix", "answers")
-	return cli.Everyday(cmd)
+	return cmd
 }
 
 func (f undoFlags) voidSale(a *cli.App, s *shop.Service) error {

@@ -1,6 +1,7 @@
 package business
 
 import (
+	"cmp"
 	"errors"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -14,8 +15,8 @@ type Warning struct {
 	Message string
 	Values  map[string]string
 	Concern *summary.Concern `json:"-"` // the concern that caused the warning, if any
-	// Routine marks a consequence of the request, as opposed to a sign of a mistake.
-	// A script accepts it by making the request.
+	// Routine marks a consequence of the request, as opposed to a sign of a mistake or a reason not to trade.
+	// A script or a program accepts it by making the request; see Consent.
 	Routine bool
 	// Subject and Clause are the two parts of the Message, if About has set it.
 	Subject, Clause string `json:"-"`
@@ -40,6 +41,9 @@ type CodedWarning struct {
 	// Message is set only by a front end, for a warning of its own that is never stored.
 	Message string `json:"message,omitzero"`
 }
+
+// AcceptCode is the code by which a caller accepts this warning alone: that of its concern, if it has one.
+func (w CodedWarning) AcceptCode() string { return cmp.Or(string(w.Concern), string(w.Code)) }
 
 // Coded returns the warning for programs.
 func (w Warning) Coded() CodedWarning {

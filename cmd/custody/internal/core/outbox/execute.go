@@ -32,7 +32,8 @@ type Terms struct {
 	Key planning.RequestKey
 	// Strict refuses goods that have a stop or could not be checked.
 	Strict bool
-	// LedgerJudges sends a plan despite its obstacle, so that a released script gets the ledger's own reason.
+	// LedgerJudges sends a plan despite its obstacle, for a request that the book cannot judge, such as a lost entry that is
+	// recorded again.
 	LedgerJudges bool
 	// TakesPart says that Plan looks up and splits a lot, whose remainder gets a new id. Only one such operation runs
 	// at a time.

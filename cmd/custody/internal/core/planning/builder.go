@@ -181,13 +181,6 @@ func (p *Plan) Adopt(step *Plan) {
 	}
 }
 
-// WarnListed adds a sentence from a stock.Watch as a routine warning, unless the sentence is empty.
-func (p *Plan) WarnListed(l *stock.Item, sentence string) {
-	if sentence != "" {
-		p.Warn(business.Warning{Code: stock.GoodsListed, Routine: true, Message: l.Title() + ": " + sentence})
-	}
-}
-
 // WarnIfRate warns of a price that is still a rate after money.Price.For.
 func (p *Plan) WarnIfRate(field string, price money.Price) {
 	if price.Is(money.Each, money.PerCarat, money.PerGram) {

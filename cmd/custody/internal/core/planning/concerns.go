@@ -89,7 +89,7 @@ func (s *Planner) CheckTrade(ctx context.Context, p *Plan, others ...ledger.Item
 	return err
 }
 
-// WarnOfConcerns adds concerns to a plan. Its warnings are routine: a person is asked, and a script goes on.
+// WarnOfConcerns adds concerns to a plan. A stop or a sanction needs consent, and the other warnings are routine.
 func (s *Planner) WarnOfConcerns(p *Plan, lines ...*stock.Item) {
 	p.Concerns = []stock.ItemConcern{}
 	var warnings []business.Warning
@@ -105,11 +105,15 @@ func (s *Planner) WarnOfConcerns(p *Plan, lines ...*stock.Item) {
 				tell = cmp.Or(receiverAdvice(c, p.SentNames), tell)
 			}
 			warnings = append(warnings, business.Warning{
-				Code: GoodsInDoubt, Routine: true, Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + "." + tell,
+				Code: GoodsInDoubt, Routine: !forbidsTrade(c), Concern: &c, Message: l.Title() + ": " + format.Ranked(c) + "." + tell,
 			})
 		}
 	}
 	p.Warnings = WithWarnings(p.Warnings, warnings)
+}
+
+func forbidsTrade(c summary.Concern) bool {
+	return c.Rank == summary.Stop || records.IsFlag(c) || c.Code == summary.SupplierListed
 }
 
 // expectsNoRecord reports whether it is normal that the business cannot check the record of goods: the goods have left,
@@ -195,7 +199,9 @@ func (s *Planner) WarnOfListed(p *Plan, lines ...*stock.Item) error {
 			return records.IsFlag(c) && (!w.Chosen || c.Code == summary.ScreeningFlagged)
 		}
 		if l.RawSummary() != nil && !slices.ContainsFunc(l.Concerns, isFlag) && !isScreenedOnReceipt {
-			p.WarnListed(l, w.Summary(l.Summary))
+			if sentence := w.Summary(l.Summary); sentence != "" {
+				p.Warn(business.Warning{Code: stock.GoodsListed, Routine: !w.Flags(l.Summary), Message: l.Title() + ": " + sentence})
+			}
 		}
 		unmatched, err := s.stock.UnmatchedWarning(l.ID)
 		if err != nil {

@@ -121,7 +121,8 @@ func joinWarnings(all []business.Warning, fixed []*record) (joined []business.Wa
 }
 
 func (x *itemFix) warn(code fault.Code, clause string) {
-	x.Warn(business.Warning{Code: code, Routine: code != GradesPublished}.About(x.Goods.Label, clause+"."))
+	isForGood := code == GradesPublished || code == DocumentsLapse || code == LastingWarning
+	x.Warn(business.Warning{Code: code, Routine: !isForGood}.About(x.Goods.Label, clause+"."))
 }
 
 func (x *itemFix) warnIfPublished() {

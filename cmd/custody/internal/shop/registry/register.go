@@ -151,7 +151,9 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *plan
 		if err != nil {
 			return nil, err
 		}
-		p.WarnListed(p.Goods, listed)
+		if listed != "" { // stating a listed origin is no mistake
+			p.Warn(business.Warning{Code: stock.GoodsListed, Routine: true, Message: p.Goods.Title() + ": " + listed})
+		}
 		if err := s.arrivals.warnOfLookalikes(p, r); err != nil {
 			return nil, err
 		}

@@ -68,7 +68,7 @@ func (s *Service) planVoid(ctx context.Context, t stock.Target, reason custodyv1
 func (s *Service) warnIfVoided(p *planning.Plan, stock string) error {
 	voided, err := s.book.VoidedNumbers()
 	if text := voided.Warning(stock); text != "" {
-		p.Warn(business.Warning{Code: VoidedBefore, Field: "stock", Routine: true, Message: text + "."})
+		p.Warn(business.Warning{Code: VoidedBefore, Field: "stock", Message: text + "."})
 	}
 	return err
 }

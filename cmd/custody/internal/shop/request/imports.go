@@ -3,9 +3,12 @@ package request
 import (
 	"cmp"
 	"context"
+	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 )
@@ -28,14 +31,14 @@ const (
 type List struct {
 	*stockimport.Import
 	Options stockimport.ImportOptions
-	// AsksForThefts looks up the new report numbers before anything is signed. They are looked up afterward in any case.
-	AsksForThefts bool
 }
 
 // ListPreview is what an import would do beside its Plan. It is empty for a list that is refused.
 type ListPreview struct {
 	Corrections *stockimport.Corrections
 	Thefts      stockimport.NumberCheck
+	// Warnings has all that a caller who is not asked must accept.
+	Warnings []business.Warning
 }
 
 // ListReviewer is a front end's part in an import.
@@ -84,13 +87,14 @@ func (list List) preview(ctx context.Context, s *shop.Service) (preview ListPrev
 	if list.Refusal() != nil {
 		return preview, nil
 	}
-	if preview.Corrections, err = s.Intake.PlanCorrections(ctx, list.Import); err != nil || list.Plan.ToRegister() == 0 {
+	if preview.Corrections, err = s.Intake.PlanCorrections(ctx, list.Import); err != nil {
 		return preview, err
 	}
-	preview.Thefts.Incomplete = true
-	if list.AsksForThefts {
-		preview.Thefts = s.Intake.CheckThefts(ctx, list.Import)
+	for _, text := range list.Voided {
+		preview.Warnings = append(preview.Warnings, business.Warning{Code: registry.VoidedBefore, Message: text})
 	}
+	preview.Thefts = s.Intake.CheckThefts(ctx, list.Import)
+	preview.Warnings = slices.Concat(preview.Warnings, preview.Thefts.Warnings(), preview.Corrections.Warnings)
 	return preview, nil
 }
 

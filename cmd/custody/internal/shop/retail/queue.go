@@ -56,6 +56,18 @@ func concernMark(c summary.Concern) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(format.Ranked(c))))
 }
 
+// acceptedMark returns what a queued sale keeps of a warning that was accepted. It returns "" for a warning that must be
+// judged again when the sale is signed.
+func acceptedMark(w business.Warning) string {
+	switch {
+	case w.Concern != nil:
+		return concernMark(*w.Concern)
+	case w.Code == AllPiecesGo, w.Code == stock.GoodsListed && !w.Routine:
+		return string(w.Code)
+	}
+	return ""
+}
+
 // NeverSent reports whether a request failed for want of a node, and cannot have been recorded.
 func NeverSent(err error) bool {
 	return errors.Is(err, client.ErrUnreachable) && !errors.Is(err, client.ErrOutcomeUnknown)
@@ -202,10 +214,12 @@ func (s *Service) planFromBook(item ledger.ItemID, sale Sale) (*planning.Plan, *
 		return nil, nil, err
 	}
 	for i, w := range p.Warnings {
-		if w.Concern != nil {
-			q.Accepted = append(q.Accepted, concernMark(*w.Concern))
-			// As with a node, a script stops at a number that is stolen or on other goods too.
-			p.Warnings[i].Routine = stock.LacksNews(*w.Concern) || !l.Raw().Contested && len(l.Raw().View.StolenNumbers) == 0
+		if mark := acceptedMark(w); mark != "" {
+			q.Accepted = append(q.Accepted, mark)
+		}
+		// As with a node, a script stops at a number that is stolen or on other goods too.
+		if w.Concern != nil && !stock.LacksNews(*w.Concern) && (l.Raw().Contested || len(l.Raw().View.StolenNumbers) > 0) {
+			p.Warnings[i].Routine = false
 		}
 	}
 	q.MayBeFrom = p.Change().MayBeFrom

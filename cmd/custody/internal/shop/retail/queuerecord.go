@@ -228,7 +228,8 @@ func (s *Service) recordUnasked(ctx context.Context, sale WaitingSale) (SaleClas
 		switch {
 		case w.Concern != nil && stock.LacksNews(*w.Concern):
 			return "", w.Err()
-		case !w.Routine, w.Concern != nil && !slices.Contains(sale.Queue.Accepted, concernMark(*w.Concern)):
+		case slices.Contains(sale.Queue.Accepted, acceptedMark(w)):
+		case !w.Routine, w.Concern != nil:
 			return NewConcern, nil
 		}
 	}

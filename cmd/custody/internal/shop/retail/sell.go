@@ -47,6 +47,7 @@ type Sale struct {
 	shipment   string // the id that several lines share
 	partNumber string // for what goes; empty for the next free one
 	mark       holding.Mark
+	isNoSale   bool // the goods leave for another reason, and without a price
 }
 
 func (s Sale) hasDetails() bool {
@@ -94,6 +95,7 @@ func (s *Service) release(
 	ctx context.Context, p *planning.Plan, deliveries *holding.Deliveries, reason custodyv1.OutsideReason, to Sale,
 ) (others []ledger.ItemID, err error) {
 	whole := p.Goods
+	to.isNoSale = reason != custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER && to.Price.IsZero()
 	if reason == custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER {
 		if err := s.warnOfMember(p, to); err != nil {
 			return nil, err

@@ -82,7 +82,7 @@ func partOf(p *planning.Plan, to Sale) (*custodyv1.Portion, error) {
 		return to.Part, nil
 	case count == 0 && several:
 		p.Warn(business.Warning{
-			Code: AllPiecesGo, Routine: true, Message: fmt.Sprintf("All %d pieces go, and a price is for all of them.", m.Count),
+			Code: AllPiecesGo, Routine: to.isNoSale, Message: fmt.Sprintf("All %d pieces go, and a price is for all of them.", m.Count),
 		})
 		return nil, nil
 	case count == 0, count == m.GetCount(), count == 1 && m.GetCount() == 0 && m.GetForm() != custodyv1.Form_FORM_BULK:

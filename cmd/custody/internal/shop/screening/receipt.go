@@ -54,7 +54,7 @@ func notScreened(goods string, err error) business.Warning {
 	if records.IsUnavailable(err) {
 		cause = "the records cannot be read just now; screen your stock later"
 	}
-	return business.Warning{Code: GoodsNotScreened, Routine: true, Message: fmt.Sprintf("%s could not be screened: %s.", goods, cause)}
+	return business.Warning{Code: GoodsNotScreened, Message: fmt.Sprintf("%s could not be screened: %s.", goods, cause)}
 }
 
 // sentences words the screening of one item.

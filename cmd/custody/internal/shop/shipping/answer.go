@@ -294,11 +294,6 @@ func (s *Receiving) acceptLines(ctx context.Context, p *ShipmentPlan, sh *Shipme
 		if err := s.core.Planner.WarnFromCopy(ctx, line); err != nil {
 			return err
 		}
-		if mode != custodyv1.Mode_MODE_RETURN { // as with the screening below
-			if err := s.demandConsentToListed(line); err != nil {
-				return err
-			}
-		}
 		listed[l.Offer].warnOfFigures(line)
 		if err := p.add(line); err != nil {
 			return err

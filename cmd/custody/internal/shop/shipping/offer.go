@@ -152,7 +152,8 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 			p.Obstacle = business.NewRefusal(&client.Refused{Reason: ledger.SelfTransfer, Message: what}, business.NotOnMemo, what)
 		}
 		if o.Price.IsZero() {
-			p.Text += " Your book has no price for this sale."
+			p.Warn(business.Warning{Code: MemoUnpriced, Field: "price", Message: p.Goods.Title() +
+				": the sale has no price, so your totals will lack it. The price on the memo is not taken over."})
 		}
 	}
 	listed := &listing{number: shortText(o.Invoice, numberBytesMax)}

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
@@ -91,28 +90,10 @@ func (s *Receiving) PlanReceipt(ctx context.Context, t stock.Target, r Receipt) 
 	for _, text := range p.Goods.OriginNotes().Texts() {
 		p.Warn(business.Warning{Code: RecordRestated, Routine: true, Message: p.Goods.Title() + ": " + text})
 	}
-	if err := s.demandConsentToListed(p); err != nil {
-		return nil, err
-	}
 	if !r.Screened && p.Obstacle == nil {
 		s.screening.ScreenReceipt(ctx, p, r.Screen)
 	}
 	return s.core.Planner.FindDuplicates(ctx, p)
-}
-
-// demandConsentToListed makes the warning of listed goods stop a script if the rules flag the goods, as ScreenReceipt
-// does under chosen rules. The sender chose these goods, so the request does not show that the receiver knows their origin.
-func (s *Receiving) demandConsentToListed(p *planning.Plan) error {
-	at := slices.IndexFunc(p.Warnings, func(w business.Warning) bool { return w.Code == stock.GoodsListed })
-	if at < 0 {
-		return nil
-	}
-	watch, err := s.core.Stock.Watch()
-	if err != nil {
-		return err
-	}
-	p.Warnings[at].Routine = !watch.Flags(p.Goods.Summary)
-	return nil
 }
 
 // accept makes p the acceptance of an offer.

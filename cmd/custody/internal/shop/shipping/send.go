@@ -28,6 +28,7 @@ import (
 // Codes of warnings about a shipment.
 const (
 	NoPrice         fault.Code = "no-price"
+	MemoUnpriced    fault.Code = "memo-unpriced"
 	MixedCurrencies fault.Code = "mixed-currencies"
 	NoManifest      fault.Code = "no-manifest"
 	RecordRestated  fault.Code = "record-restated"

@@ -3,11 +3,15 @@ package stockimport
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -29,8 +33,27 @@ type NumberCheck struct {
 	Incomplete bool // not all numbers were compared
 }
 
+// NumbersNotChecked is the code of the warning that a list would be signed before its report numbers are looked up.
+const NumbersNotChecked fault.Code = "numbers-not-checked"
+
+// Warnings returns what must be accepted before the numbers of CheckThefts are signed.
+func (c NumberCheck) Warnings() (all []business.Warning) {
+	for _, claim := range c.Claims {
+		all = append(all, business.Warning{Code: planning.StolenNumber, Message: fmt.Sprintf("line %d: %s is reported stolen", claim.Line, claim.Number)})
+	}
+	if c.Incomplete {
+		all = append(all, business.Warning{Code: NumbersNotChecked, Message: fmt.Sprintf(
+			"the report numbers cannot be compared with stolen goods before signing, which takes a node's answer and at most %d numbers. "+
+				"They are compared afterward, when a mistyped number can already have stopped your stone", numbersAskedMax)})
+	}
+	return all
+}
+
 // CheckThefts looks up the numbers of a plan's new rows, if they are few, while a person can still say no.
 func (s *Service) CheckThefts(ctx context.Context, i *Import) (check NumberCheck) {
+	if s.core.IsSelfKept() { // its ledger knows of nobody else's goods
+		return check
+	}
 	var rows []*readout.Row
 	count := 0
 	for row := range i.Plan.NewRows {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
@@ -82,7 +83,7 @@ func (s *Service) eachSale(ctx context.Context, m *Missing, do func(outbox.Opera
 			sale.Count, sale.Number = share, k.Stock
 		}
 		isLast := open == 0
-		err := do(outbox.Operation{Strict: true, TakesPart: share < k.count, Decide: acceptRoutine, Plan: func() (*planning.Batch, error) {
+		err := do(outbox.Operation{Strict: true, TakesPart: share < k.count, Decide: decideOnSale, Plan: func() (*planning.Batch, error) {
 			p, err := s.retail.PlanSale(ctx, stock.Target{Item: k.ID}, sale)
 			if err != nil {
 				return nil, err
@@ -102,14 +103,10 @@ func (s *Service) eachSale(ctx context.Context, m *Missing, do func(outbox.Opera
 	return nil
 }
 
-// acceptRoutine refuses a sale that would raise a question at the counter.
-func acceptRoutine(b *planning.Batch) error {
-	for _, w := range b.Warnings {
-		if !w.Routine {
-			return w.Err()
-		}
-	}
-	return nil
+// decideOnSale refuses a sale that may be a mistake. The goods have left already, so what speaks against trading them
+// is no reason to leave the sale out.
+func decideOnSale(b *planning.Batch) error {
+	return business.ConsentTo(planning.GoodsInDoubt, stock.GoodsListed, retail.AllPiecesGo).Check(b.Warnings)
 }
 
 // refuseSale notes an error that concerns only these goods, and returns any other.

@@ -383,12 +383,11 @@ func (l *OrderLine) plan(ctx context.Context, s *Service, step orderStep) (p *pl
 	return p, nil
 }
 
-// decide fails where a sale at the counter would ask a question.
+// decide fails for a sale that may be a mistake. The sale has taken place, so the concerns of its goods are reported
+// without holding it back. Payments include tax, and so need not fit the price.
 func (l *OrderLine) decide(b *planning.Batch) error {
-	for _, w := range b.Warnings {
-		if !w.Routine && w.Code != planning.PaymentMismatch { // payments include tax
-			return w.Err()
-		}
+	if err := business.ConsentTo(planning.GoodsInDoubt, stock.GoodsListed, planning.PaymentMismatch).Check(b.Warnings); err != nil {
+		return errors.Unwrap(err) // no flag accepts it here
 	}
 	if err := blocked(b.Plans[0]); err != nil {
 		return err

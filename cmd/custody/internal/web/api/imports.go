@@ -14,7 +14,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -111,7 +110,7 @@ func importList(c *call, in ImportRequest) (r ImportResult, err error) {
 		return r, p
 	}
 	review := &listReview{c: c, in: in, list: i}
-	done, err := request.ImportList(c.ctx, c.shop, request.List{Import: i, AsksForThefts: true}, review)
+	done, err := request.ImportList(c.ctx, c.shop, request.List{Import: i}, review)
 	if r = review.result; done == nil {
 		return r, err
 	}
@@ -169,7 +168,7 @@ func (r *listReview) Choose() error {
 
 // Review implements request.ListReviewer.
 func (r *listReview) Review(preview request.ListPreview) (request.Verdict, error) {
-	doubts := append(importWarnings(r.list, preview.Thefts), preview.Corrections.Warnings...)
+	doubts := append(listRemarks(r.list), preview.Warnings...)
 	r.result = previewOf(r.list)
 	r.result.noteUnsold(preview.Corrections.Unsold)
 	r.result.Warnings = r.c.warnings(doubts)
@@ -203,16 +202,10 @@ func (c *call) readList(a *account.Account, in ImportRequest) (*stockimport.Impo
 	return i, err
 }
 
-func importWarnings(i *stockimport.Import, thefts stockimport.NumberCheck) (all []business.Warning) {
+func listRemarks(i *stockimport.Import) (all []business.Warning) {
 	for _, w := range i.List.Preview.Warnings {
 		places := mapped(w.Examples, func(e readout.Example) string { return e.Place.String() })
 		all = append(all, business.Warning{Code: cmp.Or(w.Code, ListRemark), Routine: true, Message: w.Text + words.After("; see ", strings.Join(places, ", "))})
-	}
-	for _, text := range i.Voided {
-		all = append(all, business.Warning{Code: registry.VoidedBefore, Message: text})
-	}
-	for _, claim := range thefts.Claims {
-		all = append(all, business.Warning{Code: planning.StolenNumber, Message: fmt.Sprintf("line %d: %s is reported stolen", claim.Line, claim.Number)})
 	}
 	return all
 }

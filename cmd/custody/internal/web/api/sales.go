@@ -65,6 +65,7 @@ func sell(c *call, in SaleRequest) (Result, error) {
 	typed := request.Sale{Sale: sale, Names: []string{name}, DefaultCount: 1}
 	if in.All {
 		typed.DefaultCount = request.WholeLot
+		c.accept = append(c.accept, string(retail.AllPiecesGo))
 	}
 	if in.FromMemo {
 		typed.Memo = request.MemoGoods

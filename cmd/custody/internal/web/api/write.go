@@ -17,11 +17,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/screening"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -234,14 +230,8 @@ func once[In, Out any](handle func(*call, In) (Out, error)) func(*call, In) (Out
 	}
 }
 
-// againstGoods are the routine warnings that a script goes past, and a caller of the API does not.
-var againstGoods = []fault.Code{
-	planning.GoodsInDoubt, stock.GoodsListed, screening.GoodsUndecided, screening.GoodsNotScreened,
-	origin.SupplierPublished, registry.VoidedBefore, registry.DocumentsLapse, registry.LastingWarning,
-}
-
 func newWarning(w business.CodedWarning) Warning {
-	return Warning{Code: cmp.Or(string(w.Concern), string(w.Code)), Stops: !w.Routine || slices.Contains(againstGoods, w.Code)}
+	return Warning{Code: w.AcceptCode(), Stops: !w.Routine}
 }
 
 func (c *call) warnings(all []business.Warning) []Warning {
@@ -264,13 +254,12 @@ func concernWarnings(concerns []telling.Concern) (all []business.Warning) {
 
 // decide returns a problem unless the caller has accepted each warning that stops. A dry run only lists them.
 func (c *call) decide(all []business.Warning) error {
-	open := slices.DeleteFunc(c.warnings(all), func(w Warning) bool { return !w.Stops || slices.Contains(c.accept, w.Code) })
-	if len(open) == 0 || c.shop.DryRun {
+	open, isStopped := errors.AsType[*business.NotAccepted](business.Consent{All: c.shop.DryRun, Codes: c.accept}.Check(all))
+	if !isStopped {
 		return nil
 	}
-	codes := slices.Compact(slices.Sorted(slices.Values(mapped(open, func(w Warning) string { return w.Code }))))
-	p := newProblem(http.StatusConflict, NotAccepted, "nothing was signed; to go on all the same, add to accept: "+strings.Join(codes, ", "))
-	p.Warnings = open
+	p := newProblem(http.StatusConflict, NotAccepted, "nothing was signed; to go on all the same, add to accept: "+strings.Join(open.Codes(), ", "))
+	p.Warnings = c.warnings(open.Warnings)
 	return p
 }
 

@@ -40,7 +40,7 @@ func importList(t *task) error {
 		return err
 	}
 	review := &listReview{t: t, list: i, locks: t.server.Locks.Load()}
-	result, err := request.ImportList(t.Ctx, t.Shop, request.List{Import: i, AsksForThefts: true}, review)
+	result, err := request.ImportList(t.Ctx, t.Shop, request.List{Import: i}, review)
 	if result == nil {
 		return err
 	}
