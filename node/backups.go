@@ -23,6 +23,7 @@ func (n *Node) scheduleBackups(clock func() time.Time) {
 	s := &backup.Schedule{
 		Series: backup.Series{Dir: c.Dir, Node: n.name, Ledger: n.id}, Every: c.Every, Keep: c.Keep, KeepDays: c.KeepDays,
 		DataDir: n.config.DataDir, Store: n.store, Clock: clock, MayPrune: n.cosigner.Load().IsClockConfirmed,
+		MembersChangedAt: func() uint64 { return n.roster.State().Revision().Index },
 		// A margin stays free beyond what mail leaves, since the disk may be the ledger's own.
 		HasRoom: func(bytes, free, size uint64) bool {
 			return n.config.HasRoomForMail(bytes+min(size/10, backupMarginMax), free, size)

@@ -38,12 +38,15 @@ type Schedule struct {
 	Clock   func() time.Time
 	// MayPrune is false while Clock may be wrong, because a wrong date expires the backups of all days. Default: true.
 	MayPrune func() bool
+	// MembersChangedAt returns the index of the last recovery or change of members. It may be nil.
+	MembersChangedAt func() uint64
 
 	mu      sync.Mutex
 	state   State     // guarded by mu
 	started time.Time // guarded by mu
 	tried   time.Time
-	stale   bool // the last good backup is from before a change while the node was stopped
+	stale   bool   // the last good backup is from before a repair while the node was stopped
+	newest  string // the folder of the last good backup
 }
 
 // State says how the backups are doing.
@@ -75,13 +78,15 @@ func (s *Schedule) Step(ctx context.Context) (tried bool, err error) {
 		s.resume(now)
 	}
 	state := s.State()
-	if now.Sub(state.Good).Abs() < s.Every && !s.stale || state.Problem != nil && now.Sub(s.tried).Abs() < min(retryPause, s.Every) {
+	isCurrent := now.Sub(state.Good).Abs() < s.Every && !s.stale && HasManifest(s.newest)
+	hasJustFailed := state.Problem != nil && now.Sub(s.tried).Abs() < min(retryPause, s.Every)
+	if isCurrent || hasJustFailed {
 		return false, nil
 	}
 	s.tried = now
 	m, err := s.make(ctx, now)
 	if err == nil {
-		state.Good, state.Size, s.stale = now, m.Size, false
+		state.Good, state.Size, s.stale, s.newest = now, m.Size, false, s.folder(now)
 		state.SharesDisk = SameDisk(s.Dir, s.DataDir)
 		if s.MayPrune == nil || s.MayPrune() {
 			err = s.prune(s.Keep, s.KeepDays, now)
@@ -96,8 +101,8 @@ func (s *Schedule) Step(ctx context.Context) (tried bool, err error) {
 	return true, err
 }
 
-// resume takes the newest backup of an earlier run as the last good one. If the entries or invitations have
-// changed since, as after a recovery or an erasure, the next one is due at once.
+// resume takes the newest backup of an earlier run as the last good one. After a recovery, a change of members or an
+// erasure, the next one is due at once. An ordinary restart makes none, because it would push out an older backup.
 func (s *Schedule) resume(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -106,7 +111,9 @@ func (s *Schedule) resume(now time.Time) {
 		s.state.Good, s.state.Size = all[0].Made, all[0].Size
 		s.state.SharesDisk = SameDisk(s.Dir, s.DataDir)
 		size, _ := s.Store.Head()
-		s.stale = size != all[0].Size || !bytes.Equal(readInvitations(s.DataDir), readInvitations(all[0].Dir))
+		hasOldMembers := s.MembersChangedAt != nil && s.MembersChangedAt() >= all[0].Size
+		s.newest = all[0].Dir
+		s.stale = size < all[0].Size || hasOldMembers || !bytes.Equal(readInvitations(s.DataDir), readInvitations(all[0].Dir))
 	}
 }
 

@@ -7,8 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/host/backup"
 	"github.com/custodyledger/custodyledger/node/host/datadir"
+	"github.com/custodyledger/custodyledger/node/store"
 )
 
 func TestSchedule(t *testing.T) {
@@ -103,4 +105,48 @@ func TestSchedule(t *testing.T) {
 	if files, _ := os.ReadDir(series.Dir); len(files) != len(all)+2 {
 		t.Errorf("the folder has %v, want the backups, %s and %s", files, foreign, manual)
 	}
+}
+
+// A backup at each restart would push out the good backups from before a loss.
+func TestWhichStartsMakeABackup(t *testing.T) {
+	t.Parallel()
+	dataDir, live, trade := dataFolder(t)
+	defer live.Close()
+	now, membersChangedAt := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), uint64(0)
+	series := backup.Series{Dir: filepath.Join(t.TempDir(), "backups"), Node: "node-a", Ledger: live.LedgerID()}
+	start := func() *backup.Schedule {
+		return &backup.Schedule{
+			Series: series, Every: 24 * time.Hour, Keep: 3, DataDir: dataDir, Store: live, MembersChangedAt: func() uint64 { return membersChangedAt },
+			HasRoom: func(_, _, _ uint64) bool { return true }, Clock: func() time.Time { return now },
+		}
+	}
+	step := func(what string, s *backup.Schedule, wantBackup bool) {
+		t.Helper()
+		now = now.Add(time.Minute)
+		if tried, err := s.Step(t.Context()); tried != wantBackup || err != nil {
+			t.Fatalf("%s: tried %v, error %v", what, tried, err)
+		}
+	}
+	step("the first start", start(), true)
+
+	backedUp, _ := live.Head()
+	for size, index := backedUp, uint64(2000); size == backedUp; index++ {
+		submission := trade.Next()
+		trade.Twin.Apply(trade.Now, submission)
+		batch := store.Batch{At: trade.Now, Submissions: []ledger.Submission{submission}}
+		if _, err := live.Apply(ledger.Position{Cluster: [32]byte{1}, Index: index, Term: 1}, []store.Batch{batch}); err != nil {
+			t.Fatal(err)
+		}
+		size, _ = live.Head()
+	}
+	step("a restart after trade", start(), false)
+
+	membersChangedAt = backedUp
+	running := start()
+	step("a restart after a recovery", running, true)
+	step("a minute later", running, false)
+	if err := os.RemoveAll(series.Dir); err != nil {
+		t.Fatal(err)
+	}
+	step("after the backups were deleted", running, true)
 }

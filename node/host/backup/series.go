@@ -69,8 +69,12 @@ func (s Series) list(manual bool) (all []Dated, err error) {
 	return all, err
 }
 
+func (s Series) folder(made time.Time) string {
+	return filepath.Join(s.Dir, s.Node+"-"+made.UTC().Format(nameLayout))
+}
+
 func (s Series) add(verified string, made time.Time) error {
-	if err := os.Rename(verified, filepath.Join(s.Dir, s.Node+"-"+made.UTC().Format(nameLayout))); err != nil {
+	if err := os.Rename(verified, s.folder(made)); err != nil {
 		return err
 	}
 	return keyfile.SyncDir(s.Dir)

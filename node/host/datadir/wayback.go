@@ -48,8 +48,8 @@ func (w wayBack) refill() string {
 	case byRestore:
 		return "put the newest backup back with `custodyd restore`"
 	}
-	return "run `custodyd rejoin`: the ledger comes back from the other nodes. If you have a backup of this node, " +
-		"`custodyd restore` also brings back the members' names and the mailbox"
+	return "run `custodyd restore`, which puts this node's newest backup back, with the members' names and the mailbox. " +
+		"Only without a backup, run `custodyd rejoin`: the ledger comes back from the other nodes"
 }
 
 func (w wayBack) afterNoData(c config.Config) string {
