@@ -44,6 +44,8 @@ const (
 const (
 	// silentAfter is longer than a restart takes.
 	silentAfter = 10 * time.Second
+	// unreachableAfter is how long a node may answer while its voting server does not.
+	unreachableAfter = 5 * time.Second
 	// stuckAfter is how long a change may wait for the same step.
 	stuckAfter = 10 * time.Minute
 )
@@ -54,6 +56,7 @@ func isSilent(n *custodyv1.NodeProgress) bool { return n.SilentMs > uint64(silen
 func (n *Node) watchMembers(clock func() time.Time) {
 	var waitsFor []string
 	var since time.Time
+	var lastAllReached time.Time
 	n.every(time.Second, func() {
 		cosigner := n.cosigner.Load()
 		if cosigner.HasJustWoken() {
@@ -65,7 +68,7 @@ func (n *Node) watchMembers(clock func() time.Time) {
 		for _, node := range progress.Nodes {
 			if isSilent(node) {
 				last := clock().Add(-time.Duration(node.SilentMs) * time.Millisecond).UTC()
-				silent = append(silent, fmt.Sprintf("node %s has not answered since %s", node.NodeId, last.Format("2006-01-02 15:04 MST")))
+				silent = append(silent, fmt.Sprintf("node %s has not answered since %s, or longer", node.NodeId, last.Format("2006-01-02 15:04 MST")))
 			} else if node.RulesVersion > 0 && node.RulesVersion < progress.RulesVersion {
 				silent = append(silent, fmt.Sprintf("node %s stands still until it is upgraded to a release that knows rules version %d",
 					node.NodeId, progress.RulesVersion))
@@ -73,6 +76,12 @@ func (n *Node) watchMembers(clock func() time.Time) {
 				unreachable = append(unreachable, fmt.Sprintf("node %s answers, but the leader cannot reach the server that holds its vote, "+
 					"so the ledger has one working voter fewer; /readyz at that node says why", node.NodeId))
 			}
+		}
+		// A node that has just returned answers questions a moment before its Raft server does.
+		if len(unreachable) == 0 {
+			lastAllReached = time.Now()
+		} else if time.Since(lastAllReached) < unreachableAfter {
+			unreachable = nil
 		}
 		if !slices.Equal(waitsFor, progress.WaitsFor) {
 			waitsFor, since = progress.WaitsFor, clock()

@@ -22,7 +22,7 @@ func printTable(w io.Writer, cluster health.Cluster, answers []answer) error {
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	notes := []string{cluster.TradeText()}
+	notes := []string{cluster.TradeText("")}
 	for _, a := range answers {
 		notes = append(notes, a.notes()...)
 	}

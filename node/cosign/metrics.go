@@ -54,7 +54,7 @@ func newMetrics(to prometheus.Registerer) (*metrics, error) {
 var (
 	finalSizeMetric = prometheus.NewDesc("custody_final_size", "Size of the last final checkpoint that this node has.", nil, nil)
 	reachableMetric = prometheus.NewDesc("custody_peer_reachable", "1 if the peer has answered this node's last question, and else 0.", []string{"peer"}, nil)
-	holderMetric    = prometheus.NewDesc("custody_peer_holds_ticket", "1 if this node has saved a ticket from the peer, and else 0.", []string{"peer"}, nil)
+	holderMetric    = prometheus.NewDesc("custody_peer_holds_ticket", "1 if the peer holds a ticket of this node, as far as this node knows, and else 0.", []string{"peer"}, nil)
 )
 
 // stateMetrics reads its figures at each scrape, so that they are true while the node waits at its start too.
@@ -72,6 +72,6 @@ func (m stateMetrics) Collect(to chan<- prometheus.Metric) {
 	peers, asNumber := s.PeerState(), map[bool]float64{true: 1}
 	for _, node := range s.comparedNodes(s.members()) {
 		to <- prometheus.MustNewConstMetric(reachableMetric, prometheus.GaugeValue, asNumber[!slices.Contains(peers.Unreachable, node)], node)
-		to <- prometheus.MustNewConstMetric(holderMetric, prometheus.GaugeValue, asNumber[slices.Contains(peers.TicketHolders, node)], node)
+		to <- prometheus.MustNewConstMetric(holderMetric, prometheus.GaugeValue, asNumber[slices.Contains(peers.BoundTo, node)], node)
 	}
 }

@@ -335,7 +335,8 @@ func (s *Cosigner) judgeHolders() {
 		return
 	}
 	s.alarms.raise(AlarmHolderSilent, "", fmt.Sprintf("this node cosigns nothing until %s answers, which holds its ticket. If that node stays away, "+
-		"read \"A node that waits for a peer\" in docs/association/runbook.md, and end the wait with `custodyd stop-waiting`", strings.Join(silent, " or ")))
+		"read \"A node that waits for a peer\" in docs/association/runbook.md, and end the wait with `custodyd stop-waiting %s`",
+		strings.Join(silent, " or "), silent[0]))
 }
 
 // leaveHolder ends the binding to one holder without that holder's answer.

@@ -209,7 +209,23 @@ func (n Node) hasAlarm(kinds ...string) bool {
 func (n Node) serves() bool { return n.State == Serving }
 
 func (n Node) refusesToSign() bool {
-	return n.hasAlarm("recall", "not_signing", "head_blocks", "holder_silent")
+	return n.hasAlarm("recall", "not_signing", "head_blocks") || n.lacksHolder()
+}
+
+// lacksHolder reports whether a running node reaches no holder of its tickets. Its alarm follows only some seconds later.
+func (n Node) lacksHolder() bool {
+	peers := n.Report.Status.GetPeers()
+	isReached := func(holder string) bool { return !slices.Contains(peers.GetUnreachable(), holder) }
+	return n.hasAlarm("holder_silent") || len(peers.GetBoundTo()) > 0 && !slices.ContainsFunc(peers.GetBoundTo(), isReached)
+}
+
+// neededPeers returns those of WaitsFor whose answers can end the wait. A node with tickets needs only their holders.
+func (n Node) neededPeers() []string {
+	isNoHolder := func(peer string) bool { return !slices.Contains(n.Report.Status.GetPeers().GetTicketHolders(), peer) }
+	if holders := slices.DeleteFunc(slices.Clone(n.WaitsFor), isNoHolder); len(holders) > 0 {
+		return holders
+	}
+	return n.WaitsFor
 }
 
 func (n Node) signs() bool { return n.serves() && !n.refusesToSign() }

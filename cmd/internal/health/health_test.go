@@ -153,7 +153,11 @@ func TestIncidents(t *testing.T) {
 }
 
 func TestWhetherMembersTradeAndWhomToCall(t *testing.T) {
-	const callC = " Call c.example.org about its node."
+	const callC = " Call c.example.org."
+	endWait := func(who string) string {
+		return " If a missing node cannot come back soon, " + who + " can end the wait for it."
+	}
+	boundToC := func(r *Report) { r.Status.Peers.BoundTo = []string{"c"} }
 	waitingForC := refuses(custodyv1.Hindrance_HINDRANCE_WAITING, "c")
 	for name, c := range map[string]struct {
 		got  Cluster
@@ -163,11 +167,13 @@ func TestWhetherMembersTradeAndWhomToCall(t *testing.T) {
 		"one catches up":           {assessed(2, serving, serving, fetching), "Members can trade."},
 		"one is down":              {assessed(2, serving, serving, silent), "Members can trade." + callC},
 		"a full disk":              {assessed(2, serving, serving, diskFull), "Members can trade." + callC},
-		"one waits for a dead one": {assessed(2, leaderless, waitingForC, silent), "Members cannot trade." + callC},
-		"a broken line":            {assessed(2, serving, waitingForC, serving), "Members can trade. Call b.example.org about its node."},
-		"a silent holder":          {assessed(2, alarm("holder_silent"), serving, silent), "Members cannot trade." + callC},
+		"the reader's is down":     {assessed(2, silent, serving, serving), "Members can trade. Call whoever runs your node."},
+		"one waits for a dead one": {assessed(2, leaderless, waitingForC, silent), "Members cannot trade." + callC + endWait("b.example.org")},
+		"a broken line":            {assessed(2, serving, waitingForC, serving), "Members can trade. Call b.example.org."},
+		"a silent holder":          {assessed(2, alarm("holder_silent"), serving, silent), "Members cannot trade." + callC + endWait("whoever runs your node")},
+		"a holder has just gone":   {assessed(2, serving, both(boundToC, cannotReach("c")), silent), "Members cannot trade." + callC + endWait("b.example.org")},
 		"two are down": {
-			assessed(2, leaderless, silent, silent), "Members cannot trade. Call b.example.org and c.example.org about their nodes.",
+			assessed(2, leaderless, silent, silent), "Members cannot trade. Call b.example.org and c.example.org.",
 		},
 		"an election": {
 			assessed(2, leaderless, leaderless, leaderless), "Members cannot trade. If that lasts a minute, call whoever runs your node.",
@@ -178,9 +184,17 @@ func TestWhetherMembersTradeAndWhomToCall(t *testing.T) {
 			"This computer cannot tell whether members can trade. Check this computer's connection, and then call whoever runs your node.",
 		},
 	} {
-		if got := c.got.TradeText(); got != c.want {
+		if got := c.got.TradeText("a.example.org"); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestWaitingNodeWithATicketNamesOnlyItsHolder(t *testing.T) {
+	withTicket := func(r *Report) { r.Status.Peers = &custodyv1.PeerState{TicketHolders: []string{"b"}} }
+	node := assessed(2, both(refuses(custodyv1.Hindrance_HINDRANCE_WAITING, "b", "c"), withTicket), silent, silent).Nodes[0]
+	if node.Label() != "waiting for b" || !slices.Equal(node.WaitsFor, []string{"b", "c"}) {
+		t.Errorf("it is %q, and its JSON waits for %q", node.Label(), node.WaitsFor)
 	}
 }
 

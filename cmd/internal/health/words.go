@@ -2,6 +2,7 @@ package health
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -49,7 +50,7 @@ func (n Node) Name() string {
 func (n Node) Label() string {
 	switch n.State {
 	case Waiting:
-		return "waiting for " + list(n.WaitsFor)
+		return "waiting for " + list(n.neededPeers())
 	case NoLeader:
 		return "without a leader"
 	case Forked:
@@ -73,7 +74,7 @@ func (n Node) Problem() string {
 	case CatchingUp:
 		what = strings.Join(append([]string{"is catching up"}, n.Reasons...), "; ")
 	case Waiting:
-		what = "runs, but serves nobody until it has heard from " + list(n.WaitsFor)
+		what = "runs, but serves nobody until it has heard from " + list(n.neededPeers())
 	case NoLeader:
 		what = "answers, but knows no leader"
 	case Replaced:
@@ -89,7 +90,7 @@ func (n Node) Problem() string {
 	case Unreachable:
 		what = "does not answer"
 		if n.HeardByPeers {
-			what = "answers other nodes, but not this computer"
+			what = "does not answer this computer, although other nodes heard it a moment ago"
 		}
 	}
 	return "Node " + n.Name() + " " + what + "."
@@ -129,7 +130,11 @@ func (n Node) RestartText() string {
 		if n.Report.Status == nil {
 			return fmt.Sprintf(unsafe+"unless it has tickets, it would wait for %s.", n.Name(), list(n.RestartNeeds))
 		}
-		return fmt.Sprintf(unsafe+"it would serve nobody until it has heard from %s.", n.Name(), list(n.RestartNeeds))
+		text := fmt.Sprintf(unsafe+"it would serve nobody until it has heard from %s.", n.Name(), list(n.RestartNeeds))
+		if n.serves() && n.Report.Status.Peers != nil {
+			text += " Unless a node runs release 0.9.0, tickets usually change that 15 seconds after a peer has gone."
+		}
+		return text
 	case RestartWouldHalt:
 		return fmt.Sprintf(unsafe+"without %s, the other nodes are too few to go on meanwhile.", n.Name(), list(n.RestartNeeds))
 	case RestartRefused:
@@ -159,8 +164,9 @@ func (n Node) FinalLabel() string {
 	return fmt.Sprint(n.FinalSize)
 }
 
-// TradeText says whether members can trade, and whom to call. It is empty unless every member was asked.
-func (c Cluster) TradeText() string {
+// TradeText says whether members can trade, and whom to call. own is the reader's association, or "".
+// The text is empty unless every member was asked.
+func (c Cluster) TradeText(own string) string {
 	var verdict, next string
 	switch c.Finality {
 	case "":
@@ -174,14 +180,26 @@ func (c Cluster) TradeText() string {
 	default:
 		verdict, next = "Members cannot trade.", "If that lasts a minute, call whoever runs your node."
 	}
-	switch len(c.ToCall) {
-	case 0:
-	case 1:
-		next = "Call " + c.ToCall[0] + " about its node."
-	default:
-		next = "Call " + list(c.ToCall) + " about their nodes."
+	if len(c.ToCall) > 0 {
+		next = "Call " + operators(c.ToCall, own) + "."
+		var waiting []string
+		for _, id := range c.members(func(n Node) bool { return n.State == Waiting || n.serves() && n.lacksHolder() }) {
+			waiting = append(waiting, c.Node(id).Association)
+		}
+		if c.Finality != FinalityWorks && len(waiting) > 0 {
+			next += " If a missing node cannot come back soon, " + operators(waiting, own) + " can end the wait for it."
+		}
 	}
 	return strings.TrimSpace(verdict + " " + next)
+}
+
+// operators names whoever runs the nodes of some associations.
+func operators(associations []string, own string) string {
+	names := slices.Clone(associations)
+	if at := slices.Index(names, own); at >= 0 {
+		names[at] = "whoever runs your node"
+	}
+	return list(names)
 }
 
 // FinalityText says in a sentence or two whether new entries become final.

@@ -81,7 +81,7 @@ func (s *Service) Health(ctx context.Context) Health {
 	status := preferredStatus(cluster, own)
 	nodes := checkNodes(cluster, cmp.Or(compareClocks(status, s.Account.Now()), loginProblem(err)))
 	checks := slices.Concat([]HealthCheck{nodes, checkFinality(cluster)}, operationChecks(operations, err), checkWitnesses(status))
-	trade := cluster.TradeText()
+	trade := cluster.TradeText(cmp.Or(own, &health.Node{}).Association)
 	if own != nil && own.State != health.Serving && cluster.Finality == health.FinalityWorks && !own.HeardByPeers {
 		trade += " " + withoutOwnNode
 	}

@@ -107,7 +107,7 @@ func (s *VoteState) reportProgress(g *Governance) {
 	}
 	for _, n := range s.NodeProgress.GetNodes() {
 		if n.SilentMs > 0 {
-			g.Notes.Add("Node %s has not answered for %v.", words.OneLine(n.NodeId), time.Duration(n.SilentMs/1000)*time.Second)
+			g.Notes.Add("Node %s has not answered for at least %v.", words.OneLine(n.NodeId), time.Duration(n.SilentMs/1000)*time.Second)
 		}
 		if n.RulesVersion > 0 && n.RulesVersion < s.RulesVersion() {
 			g.Notes.Add("Node %s knows only rules version %d, and stands still until it is upgraded.", words.OneLine(n.NodeId), n.RulesVersion)
