@@ -160,8 +160,12 @@ func (l *life) giveFirstAid() {
 	}
 }
 
+// forkNoticeTime is ample for nodes that reach each other to notice that they have two histories.
+const forkNoticeTime = 6 * time.Second
+
 // repair has everybody work until no node has a problem or an alarm. An incident that outlasts the time has no next step.
 func (l *life) repair() {
+	lastTrouble := time.Now()
 	look := func() string {
 		rows := l.attendAll()
 		var problems []string
@@ -176,6 +180,11 @@ func (l *life) repair() {
 		if allServe {
 			l.attendAuditor()
 			l.write(l.stone(), l.members()...) // some alarms end only with the next checkpoint
+		}
+		if len(problems) > 0 {
+			lastTrouble = time.Now()
+		} else if l.mayLose && time.Since(lastTrouble) < forkNoticeTime {
+			return "the nodes may not have compared their histories yet"
 		}
 		return strings.Join(problems, "\n")
 	}
