@@ -80,5 +80,5 @@ var accountAdvice = advice{
 	account.SeveralProfiles: "; say --profile NAME, or choose one with 'custody profile use NAME'",
 	account.ForeignLogin:    "; 'custody login' makes a new one",
 	business.MoveUpFirst:    "'custody gov activate' moves them up, after you confirm.",
-	account.OldRules:        "Ask your association. It votes for version 2 with 'custody gov activate', and for a later one with 'custody gov rules'.",
+	account.OldRules:        "Until then, you can still return goods, decline offers and report a theft. Ask your association: it votes for version 2 with 'custody gov activate', and for a later one with 'custody gov rules'.",
 }

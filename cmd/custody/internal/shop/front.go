@@ -135,7 +135,8 @@ type names interface {
 	Synced() uint64
 	RecentRecoveries() (times []uint64)
 	IsSelfKept() bool
-	KnownOnVersion5() bool
+	IsBehindOnItsOwn(ctx context.Context) (bool, error)
+	MoveUp(ctx context.Context) error
 	OwnRole() custodyv1.Role
 	MayPost() bool
 	CheckLabel(item ledger.ItemID, l business.Label) error

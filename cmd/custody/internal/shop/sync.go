@@ -7,7 +7,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/finality"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
-	"github.com/custodyledger/custodyledger/ledger"
 )
 
 const (
@@ -20,10 +19,6 @@ const (
 // Sync does both.
 func (s *Service) SyncCopy(ctx context.Context) error {
 	ctx = finality.Detach(ctx) // what a sync records is not the work of the request that needs the sync
-	// A shop on its own stores no proof that it has moved up to newer rules, so each run learns that from its node.
-	if s.IsSelfKept() && s.Client.Members().RulesVersion() < ledger.RulesVersionNewest {
-		_, _ = s.Client.RecentMembers(ctx) // the next step reports a node that does not answer
-	}
 	// 1. Send unconfirmed requests again, and copy what the ledger says of the business's goods.
 	if err := s.core.SyncLedger(ctx); err != nil {
 		return err

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/host/version"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -27,7 +26,7 @@ func activateCommand(a *cli.App) *cobra.Command {
 That is for version 2. Each vote makes a recovery key, for paper. A later version
 is voted on with 'custody gov rules', and then activated without a file.
 
-A shop on its own needs no vote and no key: it runs this command and confirms.`,
+A shop on its own moves up by itself at its first write. Its archive needs this command.`,
 		Args: cli.Arguments("[FILE]"),
 	}
 	release := cmd.Flags().String("release", version.Release(), "`name` of the release that older programs are told to install")
@@ -37,11 +36,7 @@ A shop on its own needs no vote and no key: it runs this command and confirms.`,
 		if err := t.connect(); err != nil {
 			return err
 		}
-		canMoveUp, err := office.CanMoveUp(cmd.Context(), &a.Account, t.client)
-		if err != nil {
-			return err
-		}
-		if canMoveUp {
+		if a.OwnNode() != nil {
 			return t.moveUp()
 		}
 		if t.Council != nil {
@@ -68,18 +63,28 @@ func activation(next uint32, release string) *custodyv1.Motion {
 	return &custodyv1.Motion{What: &custodyv1.Motion_Activate{Activate: &custodyv1.RulesRelease{Version: next, Release: release}}}
 }
 
-// moveUp activates the next rules for a shop on its own.
+// moveUp activates the newest rules for a shop on its own.
 func (t *act) moveUp() error {
-	fmt.Fprintln(t.app.Err, office.MoveUpNotice)
+	s, err := t.app.Shop()
+	if err != nil {
+		return err
+	}
+	if isBehind, err := s.IsBehindOnItsOwn(t.cmd.Context()); err != nil {
+		return err
+	} else if !isBehind {
+		return t.app.Say("Rules version %d is in force already.", ledger.RulesVersionNewest)
+	}
+	fmt.Fprintln(t.app.Err, "Your records move up to the newest rules, after a backup. This is permanent: releases before 0.6.0 "+
+		"cannot open your records afterward, and reject your new proofs.")
 	if !t.yes {
 		if err := t.app.Confirm("Move up now?"); err != nil {
 			return err
 		}
 	}
-	if err := office.MoveUp(t.cmd.Context(), t.client); err != nil {
+	if err := s.MoveUp(t.cmd.Context()); err != nil {
 		return err
 	}
-	return t.app.Say("Rules version %d is in force.", ledger.RulesVersion5)
+	return t.app.Say("Rules version %d is in force.", ledger.RulesVersionNewest)
 }
 
 // activateLater handles a ledger on version 2 or later. A file holds votes for version 2, so

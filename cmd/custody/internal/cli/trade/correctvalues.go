@@ -33,7 +33,6 @@ func (f *fixFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.set, "set", nil, "`NAME=VALUE`: the right value, or none if it is unknown; may be repeated")
 	cmd.Flags().BoolVar(&f.Lot, "lot", false, "with --set: also fix your other unsold items of the same lot")
 	cmd.Flags().BoolVar(&f.Sold, "sold", false, "with --set: also fix the items of the same lot that you sold; members get a proposal")
-	cmd.Flags().BoolVar(&f.NewID, "new-id", false, "with --set: void the item and register it anew, if the rules have no other way")
 	cmd.Flags().StringVar((*string)(&f.Surplus), "surplus", "",
 		"with --set: the `way` to add to bought goods; own registers the surplus as a new item, and record fixes the record")
 	cmd.Flags().StringVar(&f.SurplusOrigin, "surplus-origin", "", "with --surplus own: the `origin` of the new item (default unknown)")
@@ -43,7 +42,7 @@ func (f *fixFlags) add(cmd *cobra.Command) {
 
 func (f *fixFlags) given() bool {
 	hasAnswer := f.Surplus != "" || f.SurplusOrigin != "" || f.WrongInput != ""
-	return f.list || f.set != nil || f.Lot || f.Sold || f.NewID || hasAnswer
+	return f.list || f.set != nil || f.Lot || f.Sold || hasAnswer
 }
 
 func (f *fixFlags) run(a *cli.App, cmd *cobra.Command, action *cli.Action, item string) error {
@@ -66,9 +65,6 @@ func (f *fixFlags) run(a *cli.App, cmd *cobra.Command, action *cli.Action, item 
 			return cli.Usage(cmd, "--set %.60q: expected NAME=VALUE, with each name once", pair)
 		}
 		f.Values[name] = value
-	}
-	if err := offerMoveUp(a, action, item); err != nil {
-		return err
 	}
 	return action.Commit(a, func(s *shop.Service) (request.Request, error) {
 		t, err := action.Target(a, item, action.Prefer...)

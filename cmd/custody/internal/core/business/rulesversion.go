@@ -2,54 +2,30 @@ package business
 
 import (
 	"context"
-	"sync"
-
-	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protopath"
-	"google.golang.org/protobuf/reflect/protorange"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/node/host/version"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// MoveUpFirst is account.OldRules for a shop on its own, which needs no vote.
+// Features plan only for the newest rules. CheckTradeRules keeps their plans from an older ledger, and MoveUp brings a
+// shop on its own to those rules.
+
+// MoveUpFirst is account.OldRules for the archive of a shop on its own, which needs no vote.
 const MoveUpFirst fault.Code = "move-up-first"
 
-var serialOfVersion1 = lazyregexp.New(`^[A-Z0-9]*$`)
-
-// FitRules adapts an event body to the rules in force, or refuses what they cannot record.
-// It asks a node only if the version matters.
-func (s *Business) FitRules(ctx context.Context, body proto.Message) error {
-	return protorange.Range(body.ProtoReflect(), func(path protopath.Values) error {
-		part, ok := path.Index(-1).Value.Interface().(interface{ Interface() proto.Message })
-		if !ok {
-			return nil
-		}
-		switch part := part.Interface().(type) {
-		case *custodyv1.Treatments:
-			var err error
-			part.Codes = typedgoods.TreatmentCodes(part.Codes, func() (version uint32) {
-				version, err = s.rulesInForce(ctx, ledger.RulesVersion2)
-				return version
-			})
-			return err
-		case *custodyv1.Description:
-			if part.Grade != 0 {
-				return s.NeedRules(ctx, ledger.RulesVersion2, "the grade "+words.Of(part.Grade))
-			}
-		case *custodyv1.OutsideId:
-			if part.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_SGTIN && !serialOfVersion1.MatchString(part.Number) {
-				return s.NeedRules(ctx, ledger.RulesVersion2, "a serial with small letters or signs")
-			}
-		}
-		return nil
-	})
+// CheckTradeRules returns nil if the ledger follows the newest rules, or if MoveUp will bring them into force.
+func (s *Business) CheckTradeRules(ctx context.Context) error {
+	if !s.IsSelfKept() {
+		return s.NeedRules(ctx, ledger.RulesVersionNewest, "work on goods")
+	}
+	isBehind, err := s.IsBehindOnItsOwn(ctx)
+	if isBehind && s.isArchive() {
+		return fault.New(MoveUpFirst, "", "these records are an archive, and follow an older rules version than work on goods needs")
+	}
+	return err
 }
 
 // NeedRules returns nil if the ledger follows at least the given rules version. Otherwise its
@@ -58,9 +34,6 @@ func (s *Business) NeedRules(ctx context.Context, version uint32, what string) e
 	inForce, err := s.rulesInForce(ctx, version)
 	if err != nil {
 		return err
-	}
-	if inForce < version && s.IsSelfKept() {
-		return fault.New(MoveUpFirst, "", "%s needs rules version %d, and your records follow version %d", what, version, inForce)
 	}
 	return account.RequireRules(inForce, version, what)
 }
@@ -76,49 +49,35 @@ func (s *Business) rulesInForce(ctx context.Context, enough uint32) (uint32, err
 	return max(known, status.GetRulesVersion()), err
 }
 
-// anySigner stands in for the key of an event whose form alone is checked.
-var anySigner = sync.OnceValues(func() (sign.PrivateKey, error) { return sign.NewPrivateKey(make([]byte, sign.SeedSize)) })
+// IsBehindOnItsOwn reports whether the business is a shop on its own that has yet to move up to the newest rules.
+func (s *Business) IsBehindOnItsOwn(ctx context.Context) (bool, error) {
+	if s.OwnBackup == nil {
+		return false, nil
+	}
+	inForce, err := s.rulesInForce(ctx, ledger.RulesVersionNewest)
+	return err == nil && inForce < ledger.RulesVersionNewest, err
+}
 
-// NeedRulesOf is NeedRules for the version that a body needs. It leaves a malformed body to the ledger.
-func (s *Business) NeedRulesOf(ctx context.Context, body proto.Message, what string) error {
-	key, err := anySigner()
+func (s *Business) isArchive() bool { return s.CheckNotCarried(ledger.ItemID{}) != nil }
+
+// MoveUpForWrite is MoveUp just before a business signs something. It leaves an archive as it is.
+func (s *Business) MoveUpForWrite(ctx context.Context) error {
+	if isBehind, err := s.IsBehindOnItsOwn(ctx); !isBehind || s.isArchive() {
+		return err
+	}
+	return s.MoveUp(ctx)
+}
+
+// MoveUp brings the newest rules into force for a shop on its own. That is permanent, so a backup comes first, which
+// the earlier release can still open. It is safe to repeat.
+func (s *Business) MoveUp(ctx context.Context) error {
+	if err := s.OwnBackup.UpdateAnywhere(ctx); err != nil {
+		return fault.New(fault.CodeOf(err), "", "your records must be backed up before they move up to the newest rules: %w", err)
+	}
+	release := &custodyv1.RulesRelease{Version: ledger.RulesVersionNewest, Release: version.Release()}
+	resolution, err := ledger.NewResolution(&custodyv1.Motion{What: &custodyv1.Motion_Activate{Activate: release}})
 	if err != nil {
 		return err
 	}
-	message := ledger.EventOf(body)
-	message.LedgerId = s.Book.Ledger[:]
-	message.Party = s.Book.Party[:]
-	message.Nonce = make([]byte, 16)
-	message.OccurredAtMs = 1
-	message.NotAfterMs = 1
-	draft, err := ledger.NewDraft(message, key.Public())
-	if err != nil {
-		return nil
-	}
-	unsigned := ledger.SignedEvent{Event: draft.Event, Signatures: [][]byte{make([]byte, sign.SignatureSize)}}
-	event, rejection := ledger.DecodeEvent(ledger.RulesVersionNewest, unsigned)
-	if rejection != nil || event.RulesVersion() < ledger.RulesVersion3 { // FitRules knows what needs version 2
-		return nil
-	}
-	return s.NeedRules(ctx, event.RulesVersion(), what)
-}
-
-// OnVersion3 reports whether rules version 3 or a later one is in force.
-func (s *Business) OnVersion3(ctx context.Context) (bool, error) {
-	version, err := s.rulesInForce(ctx, ledger.RulesVersion3)
-	return version >= ledger.RulesVersion3, err
-}
-
-// UnknownValuesText names what older rules cannot record of a piece.
-const UnknownValuesText = "leaving out a weight, fineness or nature"
-
-// OnVersion5 reports whether rules version 5 or a later one is in force, so that an owner can restate any goods.
-func (s *Business) OnVersion5(ctx context.Context) (bool, error) {
-	version, err := s.rulesInForce(ctx, ledger.RulesVersion5)
-	return version >= ledger.RulesVersion5, err
-}
-
-// KnownOnVersion5 is like OnVersion5, but goes by what a node last said, and so needs no network.
-func (s *Business) KnownOnVersion5() bool {
-	return s.Client.Members().RulesVersion() >= ledger.RulesVersion5
+	return s.Client.SubmitResolution(ctx, resolution.Encode(), false)
 }

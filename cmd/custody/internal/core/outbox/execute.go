@@ -32,7 +32,7 @@ type Terms struct {
 	Key planning.RequestKey
 	// Strict refuses goods that have a stop or could not be checked.
 	Strict bool
-	// LedgerJudges sends a plan despite its obstacle, for a request that the book cannot judge, such as a lost entry that is
+	// LedgerJudges sends a plan despite its obstacle or older rules, for a request that the book cannot judge, such as a lost entry that is
 	// recorded again.
 	LedgerJudges bool
 	// TakesPart says that Plan looks up and splits a lot, whose remainder gets a new id. Only one such operation runs
@@ -83,7 +83,7 @@ func (o Outcome) FullText() string {
 }
 
 // Execute is the only way from a plan to the ledger. It answers a repeated request with the first outcome. Otherwise
-// it plans, checks obstacles, scopes and strictness, has the warnings decided, and signs unless s.DryRun is set.
+// it plans, checks the rules version, obstacles, scopes and strictness, has the warnings decided, and signs unless s.DryRun is set.
 //
 // Up to planning.PlansMax plans are recorded together or not at all. More plans go in several groups, unless the
 // request has an id. Even with an error, the outcome has the results of the groups that were recorded.
@@ -134,6 +134,9 @@ func (s *Outbox) attempt(ctx context.Context, op Operation) (Outcome, error) {
 	if first, readErr := s.repeatUnfinal(op.Key, b); first != nil || readErr != nil {
 		return outcomeOf(first), readErr
 	}
+	if err == nil && !op.LedgerJudges {
+		err = s.planner.CheckRules(ctx, b.Plans)
+	}
 	if err == nil {
 		if op.Attended && len(b.Warnings) > 0 {
 			_ = unlock() // other operations must not wait while a person reads the warnings
@@ -149,6 +152,11 @@ func (s *Outbox) attempt(ctx context.Context, op Operation) (Outcome, error) {
 	}
 
 	// 3. Draft, rehearse or commit.
+	if len(b.Plans) > 0 && !s.DryRun {
+		if err := s.MoveUpForWrite(ctx); err != nil {
+			return Outcome{}, err
+		}
+	}
 	ctx = s.planner.JoinAction(ctx, b)
 	switch {
 	case op.Cosign != nil && b.NeedsDraft():

@@ -133,7 +133,7 @@ func (s *Service) liveItems(f *finding) ([]*Item, error) {
 	own := slices.AppendSeq(slices.Collect(maps.Keys(noted)), maps.Keys(queued))
 	own = slices.AppendSeq(own, maps.Keys(lost))
 	if q.admitsShelf() {
-		unbuilt, err := s.BuildModel(book.Listings, nil, s.buildListings)
+		unbuilt, err := s.BuildModel(book.Listings, s.buildListings)
 		if err != nil {
 			return nil, err
 		}

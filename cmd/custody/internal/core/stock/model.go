@@ -20,17 +20,17 @@ type RowBuilder func(items []ledger.ItemID) (store func(*book.Tx), err error)
 
 var errChanged = errors.New("the book has changed")
 
-// BuildModel stores the outdated rows of a table of the read model. under has all that they depend on besides the book's
-// items, trades and notes. It returns the items whose rows it could not store, because the disk is full or another
-// program is writing. The caller works those out itself, and must ignore any row that they have.
-func (s *Service) BuildModel(m book.Model, under any, build RowBuilder) (unbuilt []ledger.ItemID, err error) {
+// BuildModel stores the outdated rows of a table of the read model. It returns the items whose rows it could not store,
+// because the disk is full or another program is writing. The caller works those out itself, and
+// must ignore any row that they have.
+func (s *Service) BuildModel(m book.Model, build RowBuilder) (unbuilt []ledger.ItemID, err error) {
 	s.building.Lock()
 	defer s.building.Unlock()
 	me, err := business.ReadOwnRecord(s.Book)
 	if err != nil {
 		return nil, err
 	}
-	key := business.Digest(business.ProgramID(), under, me.Country)
+	key := business.Digest(business.ProgramID(), me.Country)
 	was, err := s.Book.Setting(m.BuiltUnder())
 	if err != nil {
 		return nil, err

@@ -167,7 +167,6 @@ func (s *Finder) addMisreadings(
 	if err != nil {
 		return err
 	}
-	rulesAllowAmending := s.Client.Members().RulesVersion() >= ledger.RulesVersion4
 	for source, list := range misread {
 		for _, m := range list {
 			lacksCountry := func(g *custodyv1.ItemRegister) bool { return LinesWith(g, m.Change) == nil }
@@ -186,7 +185,7 @@ func (s *Finder) addMisreadings(
 				}
 
 				// A misreading that only the book corrects is listed again once the record itself can be amended.
-				canAmend := rulesAllowAmending && s.IsAmendable(goods.rows[item].Copy, m.Change)
+				canAmend := s.IsAmendable(goods.rows[item].Copy, m.Change)
 				if isCorrected && canAmend && !slices.ContainsFunc(to.misread[item], isSame) {
 					to.misread[item] = append(to.misread[item], recheck.Misreading{Change: m.Change, Text: m.Text})
 				}

@@ -27,7 +27,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -49,7 +48,7 @@ type File struct {
 // Open reads a file, whose content must not change afterwards.
 func Open(name string, content []byte, answers dialog.Answers) (*File, error) {
 	f := &File{SHA256: sha256.Sum256(content), content: content}
-	f.Name, f.RulesVersion = name, func() uint32 { return ledger.RulesVersion1 }
+	f.Name = name
 	if err := f.split(answers); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"context"
 	"errors"
 	"io/fs"
 	"os"
@@ -61,6 +62,22 @@ func (k *Keeper) checkFolder(s state) error {
 		return fault.New(Failed, "", "%v", err)
 	}
 	return nil
+}
+
+// UpdateAnywhere is Update, but writes the backup into the default folder if the chosen folder cannot take it.
+// Later backups still go to the chosen folder.
+func (k *Keeper) UpdateAnywhere(ctx context.Context) error {
+	return k.locked(ctx, func(s *state) error {
+		err := k.update(ctx, s, false)
+		if err == nil || s.Folder == k.defaultFolder() || k.check(*s, false) != nil {
+			return err
+		}
+		standIn := *s
+		standIn.series = series{Folder: k.defaultFolder()}
+		err = k.attempt(ctx, &standIn)
+		s.Stamp, s.Stamped, s.Serial = standIn.Stamp, standIn.Stamped, standIn.Serial
+		return err
+	})
 }
 
 // neverBackedUp reports whether the shop has neither chosen a folder nor a backup in the default folder.

@@ -21,7 +21,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -192,7 +191,7 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 		case st.unlisted:
 			a.weighUnlisted(*st, m)
 		default:
-			a.weigh(*st, m, s.recordsPast())
+			a.weigh(*st, m)
 		}
 		if m.resale != nil && !a.AsFindings {
 			a.weighResale(*st, m)
@@ -215,24 +214,20 @@ func (a *Answer) compare(ctx context.Context, s *Suppliers, materials []*Materia
 	return err
 }
 
-func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
+func (a *Answer) weigh(st Statement, m *Material) {
 	withhold := func(code fault.Code, message string) { a.Withheld = append(a.Withheld, Withheld{m, code, message}) }
 	if m.deniesGrowth(st.origin) {
 		a.keepContrary(&st, m)
 		withhold(SaysGrown, "the supplier says laboratory-grown, and your record says "+cmp.Or(words.InFull(m.nature), "nature unknown"))
 		return
 	}
-	if obstacle := m.obstacleToOwners(st.origin, onVersion4); obstacle != "" {
+	if obstacle := m.obstacleToOwners(st.origin); obstacle != "" {
 		withhold(SaysMore, obstacle)
 		if st.origin.Owners = nil; st.origin.IsZero() {
 			return
 		}
 	}
-	if st.origin.Beside = listedAmong(st.origin.Beside, *m.part); st.origin.Beside != nil && !onVersion4 {
-		a.keepNames(&st, m)
-		withhold(SaysMore, "a country beside recycled that sanctions rules list"+needsVersion4)
-		return
-	}
+	st.origin.Beside = listedAmong(st.origin.Beside, *m.part)
 	addsOwners := m.lacksOwners(st.origin) || slices.ContainsFunc(st.origin.Beside, func(country string) bool {
 		return !slices.Contains(builtin.Listed(*m.part), country)
 	})
@@ -264,10 +259,6 @@ func (a *Answer) weigh(st Statement, m *Material, onVersion4 bool) {
 	case contrary:
 		a.keepContrary(&st, m)
 		withhold(SaysContrary, DescribeEffect(effect))
-		return
-	case provenance.Cultivated(st.origin.Kind) && !onVersion4:
-		a.keepNames(&st, m)
-		withhold(SaysMore, "where goods were farmed or grown"+needsVersion4)
 		return
 	case st.origin.IsZero() && m.gap && !addsOwners:
 		a.Unknown++
@@ -375,10 +366,7 @@ func (s *Suppliers) CommitAnswer(ctx context.Context, a *Answer, skipErrors bool
 		return err
 	}
 	if len(a.Changes) > 0 {
-		if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "a supplier declaration"); err != nil {
-			return err
-		}
-		if err := s.core.CheckKey(ledger.ScopeAttest); err != nil {
+		if err := cmp.Or(s.core.CheckTradeRules(ctx), s.core.CheckKey(ledger.ScopeAttest)); err != nil {
 			return err
 		}
 	}

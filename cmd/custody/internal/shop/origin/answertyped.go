@@ -138,8 +138,7 @@ func (t TypedAnswer) choose(materials []*Material, supplier string, itemName fun
 	found := map[ledger.ItemID]bool{}
 	for _, m := range materials {
 		named := len(t.Items) == 0 || slices.Contains(t.Items, m.Item) || slices.Contains(t.Items, m.Part)
-		meant := !m.needsNewRules || t.Material != "" || t.GrownIn != ""
-		if !named || !meant || t.Invoice != "" && !equalNames(t.Invoice, m.Invoice) {
+		if !named || t.Invoice != "" && !equalNames(t.Invoice, m.Invoice) {
 			continue
 		}
 		names = append(names, m.Name)

@@ -47,7 +47,7 @@ func (a *Answer) CuttingDoubt() string {
 func (s *Suppliers) TakeAsCut(ctx context.Context, a *Answer) error {
 	for _, st := range a.statements {
 		if o := &st.origin; slices.ContainsFunc(o.Countries, st.mayMeanCutting) {
-			if len(o.Countries) == 1 && o.Owners == nil && s.recordsPast() {
+			if len(o.Countries) == 1 && o.Owners == nil {
 				o.Owners = []summary.Owner{{Role: "cutter", Country: o.Countries[0]}}
 			}
 			o.Kind, o.Countries, o.Beside = 0, nil, o.Countries

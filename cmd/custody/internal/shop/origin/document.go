@@ -24,7 +24,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -109,13 +108,7 @@ func (s *Documents) PlanDocument(ctx context.Context, t stock.Target, d Document
 	if d.File != nil && p.Record() != nil && book.CheckFile(*d.File) == nil && d.File.SHA256() == fmt.Sprintf("%x", d.SHA256) {
 		p.Change().File = new(book.BaseNamed(*d.File))
 	}
-	if err := s.core.FitRules(ctx, body); err != nil {
-		return nil, err
-	}
-	if err := s.hideSupplier(ctx, p, d, body); err != nil {
-		return nil, err
-	}
-	if err := s.core.NeedRulesOf(ctx, body, d.novelty(body)); err != nil {
+	if err := s.hideSupplier(p, d, body); err != nil {
 		return nil, err
 	}
 	if err := s.checkFinding(ctx, p, body, d.TreatmentText); err != nil {
@@ -251,28 +244,10 @@ func (s *Documents) readCultivation(ctx context.Context, p *planning.Plan, d *Do
 	if d.Line > 0 {
 		nature = m.Bill[d.Line-1].Nature
 	}
-	if nature == custodyv1.Nature_NATURE_CULTURED && s.core.NeedRules(ctx, ledger.RulesVersion4, typedgoods.CultivationText) == nil {
+	if nature == custodyv1.Nature_NATURE_CULTURED {
 		d.OriginKind = typedgoods.CultivationOf(nature)
 	}
 	return nil
-}
-
-// shortNumberMax is the longest number of a document before rules version 4.
-const shortNumberMax = 32
-
-// novelty names what may make the document need later rules.
-func (d Document) novelty(body *custodyv1.Attest) string {
-	switch {
-	case provenance.Cultivated(d.OriginKind):
-		return typedgoods.CultivationText
-	case len(body.Number) > shortNumberMax:
-		return fmt.Sprintf("a document number of more than %d characters", shortNumberMax)
-	case d.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION:
-		return "a supplier declaration"
-	case d.Line != 0 || d.Part != (ledger.ItemID{}):
-		return "a document about one part of a piece"
-	}
-	return "a document that names a refiner or a kind of origin"
 }
 
 // DocumentNumber returns a printed number in the ledger's form: in capitals, without spaces and punctuation.
@@ -308,9 +283,6 @@ func (s *Documents) describeDocument(p *planning.Plan, d Document, body *custody
 func (s *Documents) fileOnPiece(ctx context.Context, p *planning.Plan, body *custodyv1.Attest) error {
 	if len(p.Goods.Raw().View.GetWithin()) == 0 {
 		return nil
-	}
-	if possible, err := s.core.OnVersion3(ctx); !possible {
-		return err
 	}
 	piece, err := s.core.Records.FetchWhole(ctx, p.Item, p.Goods.Raw().View)
 	if err != nil || piece.ID == p.Item {

@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -19,7 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -97,20 +95,10 @@ func (s *Documents) checkFinding(ctx context.Context, p *planning.Plan, body *cu
 		return nil
 	}
 	otherSource := effect.Concerns.Has(summary.OriginFound) || len(effect.Widens) > 0
-	err = s.core.NeedRules(ctx, ledger.RulesVersion3, "filing a document that contradicts the record ("+found+")")
-	switch {
-	case err != nil && fault.CodeOf(err) != account.OldRules:
-		return err
-	case err != nil && otherSource && (len(effect.Record.Countries) > 0 || effect.Record.Producer != ""):
-		return &business.Refusal{
-			Refused: &client.Refused{Reason: ledger.PaperMismatch, Field: "attest", Message: found},
-			Fault:   fault.New(account.OldRules, "", "%w", err),
-		}
-	}
 	// Scripts stop only where a document differs from something that was registered.
 	stops := otherSource || effect.Concerns.Has(summary.NatureFound) ||
 		effect.Concerns.Has(summary.TreatmentFound) && len(effect.Record.Treatments) > 0
-	p.Warn(business.Warning{Code: ContraryFinding, Routine: err != nil || !stops, Message: "This contradicts the record: " + found +
+	p.Warn(business.Warning{Code: ContraryFinding, Routine: !stops, Message: "This contradicts the record: " + found +
 		". The finding stays with the goods for good, and every later owner sees it."})
 	return nil
 }

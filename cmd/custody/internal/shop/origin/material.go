@@ -70,7 +70,6 @@ type Material struct {
 	member              ledger.PartyID // zero unless the supplier is one
 	sale                ledger.EventID // its offer
 	purchased           ledger.ItemID  // the item of that purchase
-	needsNewRules       bool           // its origin cannot be recorded yet, so it is no gap
 	mayBeNaturalDiamond bool           // it is a natural diamond, or a diamond of unknown nature
 	russian             bool           // a recorded origin names Russia
 	shares              []declaration.Share
@@ -127,8 +126,7 @@ func (s *Suppliers) loadParts(ctx context.Context, materials []*Material) error 
 // materialLister works materials out from the book.
 type materialLister struct {
 	*Suppliers
-	onVersion4 bool
-	noted      map[ledger.ItemID]summary.Concerns
+	noted map[ledger.ItemID]summary.Concerns
 
 	// The rest is about one batch of items.
 	parts          map[ledger.ItemID]*book.Row
@@ -141,7 +139,7 @@ type materialLister struct {
 }
 
 func (s *Suppliers) newLister(noted map[ledger.ItemID]summary.Concerns) *materialLister {
-	return &materialLister{Suppliers: s, onVersion4: s.recordsPast(), noted: noted}
+	return &materialLister{Suppliers: s, noted: noted}
 }
 
 // listOwn returns the materials of those items that the business owns, by stock number.
@@ -229,8 +227,7 @@ func (l *materialLister) add(all []*Material, line *book.Row, recorded *records.
 			goods: goods, kind: part.Matter.Material, nature: part.Matter.Nature, splits: l.splits.Of(place.Item),
 			asked: matching.IsPrecious(part.Matter), current: found.Current, shares: declaration.Shares(found.Summary, i),
 		}
-		m.needsNewRules = declaration.MayBeCultivated(part.Matter) && !l.onVersion4
-		m.gap = LacksOrigin(part) && !m.needsNewRules
+		m.gap = LacksOrigin(part)
 		m.mayBeNaturalDiamond = m.kind == custodyv1.Material_MATERIAL_DIAMOND && (m.nature == custodyv1.Nature_NATURE_NATURAL || part.Matter.NatureUnknown())
 		m.russian = slices.ContainsFunc(part.Origins, func(o summary.Origin) bool {
 			return !o.Alloying && slices.Contains(strings.Fields(o.Countries), "RU")

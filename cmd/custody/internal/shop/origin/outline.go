@@ -119,7 +119,7 @@ func (s *Suppliers) groups() ([]*group, error) {
 		return nil, err
 	}
 	stored := s.newLister(nil)
-	live, err := s.core.Stock.BuildModel(book.Outlines, stored.onVersion4, func(items []ledger.ItemID) (func(*book.Tx), error) {
+	live, err := s.core.Stock.BuildModel(book.Outlines, func(items []ledger.ItemID) (func(*book.Tx), error) {
 		materials, err := stored.listOwn(items)
 		return func(t *book.Tx) {
 			for ofItem := range byItem(materials) {

@@ -8,15 +8,8 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
-const needsVersion4 = " can be recorded only after the associations vote for rules version 4; enter the answer again then"
-
-// recordsPast reports whether the ledger is known to take earlier owners, farms and laboratories. It asks no node.
-func (s *Suppliers) recordsPast() bool {
-	return s.core.Client.Members().RulesVersion() >= ledger.RulesVersion4
-}
-
 // obstacleToOwners says why the earlier owners of an answer cannot be recorded, or returns "".
-func (m *Material) obstacleToOwners(o inquiry.Origin, onVersion4 bool) string {
+func (m *Material) obstacleToOwners(o inquiry.Origin) string {
 	// A declaration has to claim the origin. With no country it would seem to confirm a record that has none.
 	seemsConfirmed := func(known summary.Origin) bool {
 		return !known.Unknown() && known.Recorded == nil && known.Countries == ""
@@ -25,8 +18,6 @@ func (m *Material) obstacleToOwners(o inquiry.Origin, onVersion4 bool) string {
 	case len(o.Owners) == 0:
 	case m.member != ledger.PartyID{}:
 		return "earlier owners of goods from a member are those on the ledger"
-	case !onVersion4:
-		return "earlier owners" + needsVersion4
 	case o.Kind == 0 && slices.ContainsFunc(m.part.Origins, seemsConfirmed):
 		return "earlier owners of these goods need the source beside them, such as recycled or laboratory-grown"
 	}

@@ -1,14 +1,11 @@
 package origin
 
 import (
-	"context"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -19,26 +16,20 @@ const NeedsPublicIssuer fault.Code = "needs-public-issuer"
 // hideSupplier replaces the issuer and number of a commercial document with commitments, unless the user asks to
 // publish them. Such a document supports its claims only as stated. If the ledger would have to name the supplier,
 // hideSupplier refuses the document.
-func (s *Documents) hideSupplier(ctx context.Context, p *planning.Plan, d Document, body *custodyv1.Attest) error {
+func (s *Documents) hideSupplier(p *planning.Plan, d Document, body *custodyv1.Attest) error {
 	if d.Publish || !vocabulary.IsCommercial(d.Kind) || d.Issuer+d.Number == "" {
 		return nil
-	}
-	canHide, err := s.core.OnVersion3(ctx)
-	if err != nil {
-		return err
 	}
 	namesSupplier := d.Issuer != ""
 	switch {
 	case namesSupplier && d.Quantity != nil:
 		return fault.New(NeedsPublicIssuer, "quantity",
 			"a document with a quantity names its issuer on the ledger, for good; leave out the quantity, or choose to publish the issuer")
-	case namesSupplier && !canHide:
-		return s.keepUnfiled(ctx, p)
 	case namesSupplier && Names(d.Producer, d.Issuer):
 		return issuerNamedAs("producer")
 	case namesSupplier && Names(d.Refiner, d.Issuer):
 		return issuerNamedAs("refiner")
-	case d.Quantity != nil || !canHide: // only the number of the business's own document becomes public
+	case d.Quantity != nil: // only the number of the business's own document becomes public
 		return nil
 	}
 	for _, text := range d.Claims {
@@ -60,21 +51,4 @@ func (s *Documents) hideSupplier(ctx context.Context, p *planning.Plan, d Docume
 func issuerNamedAs(field string) error {
 	return fault.New(NeedsPublicIssuer, field,
 		"the %s is the document's issuer, and would be named on the ledger, for good; leave it out, or choose to publish the issuer", field)
-}
-
-// keepUnfiled puts the file of a document that the rules cannot keep private into the book, and returns the error
-// that names the missing vote.
-func (s *Documents) keepUnfiled(ctx context.Context, p *planning.Plan) error {
-	what := "the document is not filed, because hiding your supplier's name"
-	if file := p.Change().File; file != nil && !s.core.DryRun && !s.book.Absent() {
-		err := s.book.Update(func(tx *book.Tx) error {
-			tx.AddFile(*file, "", p.Item)
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-		what = "the document is kept in your book but not filed, because hiding your supplier's name"
-	}
-	return s.core.NeedRules(ctx, ledger.RulesVersion3, what)
 }

@@ -74,9 +74,6 @@ func (s *Documents) PlanReview(ctx context.Context, t stock.Target, r Review) (*
 }
 
 func (s *Documents) ownAccreditation(ctx context.Context) (*custodyv1.AccreditationView, error) {
-	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "confirming or denying a document"); err != nil {
-		return nil, err
-	}
 	own, err := s.core.Client.GetParty(ctx, s.book.Party, client.Linearizable)
 	if err != nil {
 		return nil, err

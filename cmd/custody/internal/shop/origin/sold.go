@@ -143,7 +143,7 @@ func (s *Suppliers) loadGoneParts(ctx context.Context, materials []*Material) er
 			m.current = found.Signed != nil
 			m.refused = refused[m.id().String()]
 			isOthers := func(o summary.Origin) bool { return o.Recorded != nil && !o.Late && !answered[m.place()] }
-			m.gap = !m.needsNewRules && (LacksOrigin(*m.part) || slices.ContainsFunc(m.part.Origins, isOthers))
+			m.gap = LacksOrigin(*m.part) || slices.ContainsFunc(m.part.Origins, isOthers)
 		}
 	}
 	return cmp.Or(err, filingsErr, refusedErr)

@@ -144,7 +144,7 @@ func (s *Service) PlanAdoptAnswers(ctx context.Context, supplier string, items .
 
 // CanAdoptAnswers reports whether PlanAdoptAnswers would succeed, so that nobody is advised to take a step that is refused.
 func (s *Service) CanAdoptAnswers(ctx context.Context, supplier string, items ...ledger.ItemID) bool {
-	if supplier == "" || !s.core.KnownOnVersion5() {
+	if supplier == "" {
 		return false
 	}
 	_, err := s.planAdoptAnswers(ctx, supplier, items)

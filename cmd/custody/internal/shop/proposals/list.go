@@ -213,11 +213,6 @@ func (s *Service) received(t *unrecorded.Traced, standing map[string]book.FiledA
 			"Check them, fix them by hand and tell their buyers; then decline the rest."
 	}
 
-	if isFromReply := t.From == (ledger.PartyID{}); isFromReply && p.MayAdopt && !s.core.KnownOnVersion5() {
-		p.MayAdopt = false
-		p.Remark = words.Join(" ", "Adopting it needs rules version 5; until then, fix the record by hand.", p.Remark)
-	}
-
 	var declined int64
 	if _, err := book.DeclinedProposal.Read(s.book, p.ID, &declined); err != nil {
 		return nil, err

@@ -40,13 +40,10 @@ type saleOf struct {
 
 func (sale saleOf) isToMember() bool { return sale.To != ledger.PartyID{} }
 
-// readSubject returns a subject without sales under older rules, and for an item that the book lacks.
+// readSubject returns a subject without sales for an item that the book lacks.
 func (s *Service) readSubject(ctx context.Context, item ledger.ItemID) (*subject, error) {
 	x := &subject{item: item}
-	isOnVersion5, err := s.core.OnVersion5(ctx)
-	if err != nil || !isOnVersion5 {
-		return x, err
-	}
+	var err error
 	if x.goods, x.outermost, err = s.core.Unrecorded.LastRecord(item); err != nil || x.goods == nil {
 		return x, err
 	}
@@ -148,16 +145,16 @@ func (s *Service) Values(ctx context.Context, t stock.Target) (typedgoods.Values
 }
 
 // Fixable is like Values for registry.Service.Fixable. It also names the members that only registry.Fix.Sold reaches.
-func (s *Service) Fixable(ctx context.Context, t stock.Target, addedLines int) (*registry.Fixable, []string, error) {
+func (s *Service) Fixable(ctx context.Context, t stock.Target) (*registry.Fixable, []string, error) {
 	x, err := s.readSubject(ctx, t.Item)
 	if err != nil {
 		return nil, nil, err
 	}
 	if x.isSold {
 		hint := "These goods are sold, so your fix goes to " + words.Some(s.buyersOf(x.sales), labelsMax, "and") + " as a proposal."
-		return &registry.Fixable{Values: typedgoods.ValuesOf(x.goods), Hint: hint, Revises: true}, s.buyersOf(x.ofLot), nil
+		return &registry.Fixable{Values: typedgoods.ValuesOf(x.goods), Hint: hint}, s.buyersOf(x.ofLot), nil
 	}
-	fixable, err := s.registry.Fixable(ctx, t, addedLines)
+	fixable, err := s.registry.Fixable(ctx, t)
 	return fixable, s.buyersOf(x.ofLot), err
 }
 

@@ -67,7 +67,7 @@ func (s *Service) PlanCorrection(ctx context.Context, t stock.Target, c Correcti
 	if err := s.warnOfGainedNumbers(ctx, &record{Plan: p}, p.Goods.Raw().Goods.GetOutsideIds(), body.OutsideIds); err != nil {
 		return nil, err
 	}
-	return p, s.core.FitRules(ctx, body)
+	return p, nil
 }
 
 // OldNumberStays is the code of the warning that a correction may not end the concerns about a contested number.

@@ -8,11 +8,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
-	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -31,9 +29,6 @@ func (s *Service) PlanDowngrade(ctx context.Context, t stock.Target, d Downgrade
 	if d.Nature == 0 && d.Treatments == nil {
 		return nil, fault.New(fault.Missing, "nature", "say what the goods really are, or which treatment they had")
 	}
-	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "correcting a nature or treatment"); err != nil {
-		return nil, err
-	}
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
@@ -51,14 +46,12 @@ func (s *Service) PlanDowngrade(ctx context.Context, t stock.Target, d Downgrade
 		return nil, err
 	}
 	lasts := "This is for good: it cannot be corrected back, and every later owner sees it."
-	if s.staysFixable(ctx, p) {
+	if s.staysFixable(p) {
 		lasts = "Every later owner sees this. " + fixableUntil
 	}
 	p.Warn(business.Warning{Code: LessValuable, Routine: true, Message: lasts})
 	if p.Record() == nil || !s.core.IsCustomers(p.Goods.Raw().View) {
 		s.expectOwner(ctx, p)
-	} else if err := s.core.NeedRules(ctx, ledger.RulesVersion4, "correcting a piece that is sold"); fault.CodeOf(err) == account.OldRules {
-		p.Refuse(ledger.NotOwner, fault.New(account.OldRules, "", "%v", err))
 	}
 	return p, nil
 }
@@ -66,9 +59,9 @@ func (s *Service) PlanDowngrade(ctx context.Context, t stock.Target, d Downgrade
 const fixableUntil = "You can fix a mistake only until the goods are sold, used or sent to another member."
 
 // staysFixable reports whether an amendment could still overwrite what a plan records.
-func (s *Service) staysFixable(ctx context.Context, p *planning.Plan) bool {
+func (s *Service) staysFixable(p *planning.Plan) bool {
 	v := p.Goods.Raw().View
-	return v.GetAmendable() && !s.core.IsCustomers(v) && s.core.NeedRules(ctx, ledger.RulesVersion4, "fixing an item") == nil
+	return v.GetAmendable() && !s.core.IsCustomers(v)
 }
 
 // onPiece sets a plan's body. For a set item it returns the plan of its piece, which the event must name.

@@ -35,9 +35,6 @@ func (s *Service) PlanDetails(ctx context.Context, t stock.Target, d Details) (*
 	if err != nil {
 		return nil, err
 	}
-	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "filling in a piece"); err != nil {
-		return nil, err
-	}
 	p, err := s.core.StartPlan(ctx, t)
 	if err != nil {
 		return nil, err
@@ -49,7 +46,7 @@ func (s *Service) PlanDetails(ctx context.Context, t stock.Target, d Details) (*
 	p.SetBody(body)
 	p.Say("Fill in", "Filled in", "with", format.Specified(body))
 	p.Text = "Filled in " + p.Goods.Label + " with " + format.Specified(body) + "." // the description is now out of date
-	if s.staysFixable(ctx, p) {
+	if s.staysFixable(p) {
 		p.Note(fixableUntil)
 	} else {
 		p.Note("This is final: a value cannot be filled in twice.")

@@ -8,7 +8,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
@@ -17,11 +16,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
-
-// onlyRestamps reports whether a fix changes nothing but the fineness of metal.
-func (x *itemFix) onlyRestamps() bool {
-	return !slices.ContainsFunc(x.changes, func(c summary.Change) bool { return c.Field != summary.FieldFineness && c.Field != summary.FieldAlloy })
-}
 
 // followsStones reports whether a line of the old bill is calculated metal that gets heavier only because the piece
 // keeps its weight while other parts get lighter.
@@ -42,9 +36,9 @@ func (x *itemFix) followsStones(amendment *provenance.Amendment, oldLine int) bo
 }
 
 // refileAnswers files the business's suppliers' answers again if an amendment ends them by a change that they are not
-// about: that of calculated metal which follows the stones or, before rules version 5, that of a fineness.
+// about: that of calculated metal which follows the stones.
 func (s *Service) refileAnswers(x *itemFix, amendment *provenance.Amendment) error {
-	isStillTrue := func(line int) bool { return !x.revises && x.onlyRestamps() || x.followsStones(amendment, line) }
+	isStillTrue := func(line int) bool { return x.followsStones(amendment, line) }
 	if !slices.ContainsFunc(x.Goods.RawSummary().Places, func(p records.PartPlace) bool { return isStillTrue(int(p.Line)) }) {
 		return nil
 	}
@@ -104,19 +98,6 @@ func stillGives(answer *custodyv1.Attest, p summary.Part) bool {
 // isAnswer reports whether a document is a supplier's answer.
 func isAnswer(d summary.Document) bool {
 	return d.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
-}
-
-// leavesNote reports whether a higher fineness is only a note for buyers: nothing of the lot is sold, and only
-// suppliers' answers were filed on it.
-func (x *itemFix) leavesNote(lot *Lot) bool {
-	hasOther := func(p summary.Part) bool {
-		return slices.ContainsFunc(p.Documents, func(d summary.Document) bool { return !isAnswer(d) })
-	}
-	s := x.Goods.RawSummary()
-	return x.onlyRestamps() && s.LateNews && s.Current && len(lot.Sold) == 0 && !slices.ContainsFunc(s.Parts, hasOther) &&
-		!slices.ContainsFunc(lot.Unsold, func(l *stock.Item) bool {
-			return l.RawSummary() == nil || slices.ContainsFunc(l.RawSummary().Parts, hasOther)
-		})
 }
 
 // OwnersTold is the code of the remark that the owners of a lot's sold goods see a corrected origin.

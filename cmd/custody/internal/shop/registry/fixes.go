@@ -18,15 +18,12 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// PlanFixes is PlanFix under rules version 5 for several items with values of their own, which a supplier has given.
+// PlanFixes is PlanFix for several items with values of their own, which a supplier has given.
 // It also returns the items that the batch fixes. A warning names each item that has to wait. isFinal says that the
 // caller adds a document, after which no undo is possible. Call Sync first.
 func (s *Service) PlanFixes(
 	ctx context.Context, fixes map[ledger.ItemID]typedgoods.Values, isFinal bool,
 ) (_ *planning.Batch, ids []ledger.ItemID, _ error) {
-	if err := s.core.NeedRules(ctx, ledger.RulesVersion5, "adopting a supplier's correction"); err != nil {
-		return nil, nil, err
-	}
 	items, err := s.core.Stock.Items(book.WithID(slices.Collect(maps.Keys(fixes))...))
 	if err != nil {
 		return nil, nil, err

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
@@ -20,7 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -28,7 +25,7 @@ import (
 type Lot struct {
 	Unsold []*stock.Item // without the item itself
 	Sold   []book.Trade
-	// WithCustomers are the other sold items whose record the business can fix under rules version 5.
+	// WithCustomers are the other sold items whose record the business can fix.
 	WithCustomers []*stock.Item
 }
 
@@ -118,7 +115,7 @@ func (s *Service) fixLot(ctx context.Context, r *record, f Fix, lot *Lot) (fixed
 			err = errors.New("another part of the same piece is fixed first, so fix it by itself afterward")
 		}
 		isAskedFor := f.Lot
-		if r.revises && s.core.SoldToCustomer(other.outermost()) {
+		if s.core.SoldToCustomer(other.outermost()) {
 			isAskedFor = f.Sold
 		}
 		switch {
@@ -147,7 +144,6 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 		return nil, err
 	}
 	right := typedgoods.ValuesOf(wanted)
-	mayDowngrade := s.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil
 	for _, sale := range lot.Sold {
 		what := s.core.ItemName(sale.Item)
 		advice := ""
@@ -165,16 +161,12 @@ func (s *Service) tellBuyers(ctx context.Context, r *record, f Fix, lot *Lot) (w
 		case sold == nil || sold.Raw().Goods == nil || sale.Item == r.Item:
 		case hasValues(sold.Goods.ItemRegister, right, f.Values):
 			continue
-		case r.revises && s.core.IsCustomers(sold.Raw().View):
+		case s.core.IsCustomers(sold.Raw().View):
 			if !f.Sold {
 				advice = " To correct its record too, make the same fix on " + what + ", which is among your sales."
 			}
-		case s.core.IsCustomers(sold.Raw().View) && lowersFineness(summary.Compare(r.goods, wanted)):
-			advice = " To correct its papers too, make the same fix on " + what + ", which is among your sales."
-		case mayDowngrade && s.core.IsCustomers(sold.Raw().View) && isDowngrade(sold.Raw().Goods, f.Values):
-			advice = " To correct its record too, make the same fix on " + what + ", which is among your sales."
 		}
-		if r.revises && sale.WithMember() {
+		if sale.WithMember() {
 			advice = " To send them a proposal, make the same fix for the sold pieces of the lot."
 		}
 		warnings = append(warnings, s.tellBuyer(sale, what, advice))
@@ -239,20 +231,6 @@ func hasValues(goods *custodyv1.ItemRegister, right, changed typedgoods.Values) 
 	return true
 }
 
-// isDowngrade reports whether downgrades alone make the changes.
-func isDowngrade(goods *custodyv1.ItemRegister, changes typedgoods.Values) bool {
-	goods = proto.CloneOf(goods)
-	if goods.Mass.GetMicrograms() == 0 {
-		goods.Mass = nil
-	}
-	g, presentErr := typedgoods.Edit(goods, nil, false)
-	wanted, err := typedgoods.Edit(goods, changes, false)
-	if presentErr != nil || err != nil || len(g.Bill) != len(wanted.Bill) {
-		return false
-	}
-	return len(downgrades(nil, g, wanted)) > 0 && sameGoods(g, wanted)
-}
-
 // fixSibling refuses goods that have other values than the wrong ones, since they may have been sorted or fixed before.
 func (s *Service) fixSibling(ctx context.Context, fixed, other *record, f Fix, lot *Lot) ([]*planning.Plan, error) {
 	wanted, err := fixed.edit(fixed.goods, f.Values)
@@ -274,9 +252,6 @@ func (s *Service) fixSibling(ctx context.Context, fixed, other *record, f Fix, l
 		return nil, nil
 	case !isLike(wrong):
 		return nil, errors.New("its record has other values, so check it by itself")
-	case other.revises: // revise has its own checks
-	case records.Blocked(other.Goods.Raw().View, records.Altering) != "", len(other.Goods.Raw().View.Within) > 0:
-		return nil, errors.New("it is set in a piece or blocked, so fix it by itself")
 	}
-	return s.fixItem(ctx, other, f, lot)
+	return s.revise(ctx, other, f, lot)
 }

@@ -7,13 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -89,12 +86,9 @@ func describeFixes(fixed []*record) (question, done string) {
 	return words.Join(" ", question, undoText(fixed)), done
 }
 
-// undoText says whether fixes under rules version 5 can be undone.
+// undoText says whether fixes can be undone.
 func undoText(fixed []*record) string {
-	switch isFinal := func(r *record) bool { return r.plans != nil && !r.undoable }; {
-	case !fixed[0].revises:
-		return ""
-	case slices.ContainsFunc(fixed, isFinal):
+	if slices.ContainsFunc(fixed, func(r *record) bool { return r.plans != nil && !r.undoable }) {
 		return "This fix cannot be undone, but you can fix the values again."
 	}
 	return "You can undo this until the goods move, change or get a document."
@@ -152,8 +146,6 @@ func documentName(d summary.Document, of summary.Part) string {
 	return words.Join(" ", "the", vocabulary.Word(d.Kind), words.After("of ", d.Issuer), words.After("for the ", summary.MaterialOf(of.Matter)))
 }
 
-func (x *itemFix) warnOfDocuments(keeps func(line int) bool) { x.warnOfLost(x.lapsing(keeps)) }
-
 func (x *itemFix) warnOfLost(lost []string) {
 	if len(lost) > 0 {
 		x.warn(DocumentsLapse, "these documents will no longer count as evidence for the goods: "+telling.List(lost, "and")+". Add them again if they fit the new values")
@@ -171,35 +163,7 @@ func (x *itemFix) ends(c summary.Concern) bool {
 			return own.Of == ofLot.Of && own.Field == ofLot.Field && own.Now == ofLot.Now
 		})
 	}
-	return x.revises && c.Code == summary.LotAmended && len(c.Changes) > 0 && !slices.ContainsFunc(c.Changes, isLeftOut)
-}
-
-func (x *itemFix) warnOfAmendment(lot *Lot) {
-	if x.leavesNote(lot) {
-		x.harmless = true
-		return
-	}
-	marked := slices.DeleteFunc(slices.Clone(x.changes), func(c summary.Change) bool {
-		return !c.Upgrade && (c.Field != summary.FieldCountries || c.Was == "" || c.Now == "")
-	})
-	x.warnIfLasting(lot, strings.Join(x.inTradeWords(marked), "; "), "")
-}
-
-func (x *itemFix) warnOfSteps(steps []proto.Message, lot *Lot) {
-	var marked []string
-	for _, step := range steps {
-		switch body := step.(type) {
-		case *custodyv1.Downgrade:
-			marked = append(marked, "corrected to "+format.Downgraded(body))
-		case *custodyv1.Correct:
-			if len(body.Origin) > 0 {
-				marked = append(marked, "the origin was corrected")
-			}
-		case *custodyv1.Specify:
-			warnOfWeights(x.Plan, body)
-		}
-	}
-	x.warnIfLasting(lot, strings.Join(marked, "; "), "")
+	return c.Code == summary.LotAmended && len(c.Changes) > 0 && !slices.ContainsFunc(c.Changes, isLeftOut)
 }
 
 // warnIfLasting says whether buyers get a warning about a change, as they do once somebody may have relied on the lot.

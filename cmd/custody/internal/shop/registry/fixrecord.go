@@ -10,7 +10,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -32,8 +31,7 @@ type record struct {
 	inherited     *custodyv1.ItemRegister // only the places of the goods that it was split off
 	sealed        bool
 
-	revises bool                  // rules version 5 is in force
-	pieces  []*custodyv1.ItemView // around the item, the innermost first; only if revises is set
+	pieces []*custodyv1.ItemView // around the item, the innermost first
 
 	shopUnit func() format.MetalUnit
 	// followsFixInPiece says that the batch has an earlier event in the item's piece, which rules out an undo.
@@ -42,7 +40,6 @@ type record struct {
 	// These are set once its fix is planned.
 	plans          []*planning.Plan
 	kept           []book.Note // corrections that only the book has
-	keptWarnings   []business.Warning
 	change, result string
 	harmless       bool   // buyers get no warning
 	isMarked       bool   // readers are told that earlier owners may have had less
@@ -74,13 +71,8 @@ func (s *Service) readRecord(ctx context.Context, t stock.Target) (*record, erro
 		return nil, &client.Refused{Reason: ledger.StalePrev, Message: p.Goods.Title() + " has changed since it was shown"}
 	}
 	r := &record{Plan: p, public: proto.CloneOf(book.GoodsOf(v)), shopUnit: sync.OnceValue(s.core.Stock.MetalUnit)}
-	if r.revises, err = s.core.OnVersion5(ctx); err != nil {
+	if r.pieces, err = s.piecesAround(ctx, v); err != nil {
 		return nil, err
-	}
-	if r.revises {
-		if r.pieces, err = s.piecesAround(ctx, v); err != nil {
-			return nil, err
-		}
 	}
 	if err := s.checkGoods(ctx, r); err != nil {
 		return nil, err
@@ -178,11 +170,8 @@ func (r *record) draftOf(values typedgoods.Values) (*draft, error) {
 }
 
 func (r *record) edit(goods *custodyv1.ItemRegister, changes typedgoods.Values) (*custodyv1.ItemRegister, error) {
-	if r.revises {
-		edited, _, err := typedgoods.Restate(goods, changes, r.setMasses())
-		return edited, err
-	}
-	return typedgoods.Edit(goods, changes, len(r.Goods.Raw().View.Matter.GetChildren()) > 0)
+	edited, _, err := typedgoods.Restate(goods, changes, r.setMasses())
+	return edited, err
 }
 
 // toSign returns wanted without the discreet description and the lot's places, as far as those are unchanged.

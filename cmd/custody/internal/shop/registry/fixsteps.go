@@ -10,39 +10,11 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// mildSteps returns the fill-in, downgrades and correction that turn present into wanted, or nil if they cannot.
-// Unlike an amendment, they leave every document in force. Each step changes g as the ledger will.
-func (s *Service) mildSteps(r *record, present, wanted *custodyv1.ItemRegister) (steps []proto.Message) {
-	g := proto.CloneOf(present)
-	if len(wanted.Bill) < len(g.Bill) || g.Count != wanted.Count {
-		return nil
-	}
-	v := r.Goods.Raw().View
-	isOwn := s.core.Owns(v) && len(v.Within) == 0
-	if g.Form == custodyv1.Form_FORM_PIECE && isOwn {
-		if body := fillIn(g, wanted); proto.Size(body) > 0 {
-			body.Item = r.Ref()
-			steps = append(steps, body)
-		}
-	}
-	steps = append(steps, downgrades(r.Ref(), g, wanted)...)
-	if isOwn && s.mayCorrect(v) {
-		if body := correction(g, wanted, r.inherited); proto.Size(body) > 0 {
-			body.Item = r.Ref()
-			body.Reason = custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA
-			steps = append(steps, body)
-		}
-	}
-	if !sameGoods(g, wanted) {
-		return nil
-	}
-	return steps
-}
-
 func (s *Service) mayCorrect(v *custodyv1.ItemView) bool {
 	return s.core.Holds(v) && s.core.IsMe(v.RegisteredBy) && (v.Registration != nil || v.Output != nil)
 }
 
+// fillIn returns the event that fills in unknown values of g, and changes g as the ledger will.
 func fillIn(g, wanted *custodyv1.ItemRegister) *custodyv1.Specify {
 	body := &custodyv1.Specify{}
 	for i, line := range g.Bill {
@@ -92,41 +64,11 @@ func fillInLine(l, wanted *custodyv1.BillLine) *custodyv1.LineDetails {
 
 const unknownOrigin = custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN
 
-func downgrades(item *custodyv1.ItemRef, g, wanted *custodyv1.ItemRegister) (steps []proto.Message) {
-	if g.Form != custodyv1.Form_FORM_PIECE {
-		line := typedgoods.AsLine(g)
-		steps = appendDowngrade(steps, &custodyv1.Downgrade{Item: proto.CloneOf(item)}, line, typedgoods.AsLine(wanted))
-		typedgoods.SetLine(g, line)
-	}
-	for i, line := range g.Bill {
-		steps = appendDowngrade(steps, &custodyv1.Downgrade{Item: proto.CloneOf(item), BillLine: uint32(i + 1)}, line, wanted.Bill[i])
-	}
-	return steps
-}
-
-func appendDowngrade(steps []proto.Message, body *custodyv1.Downgrade, l, wanted *custodyv1.BillLine) []proto.Message {
-	if l.Nature == custodyv1.Nature_NATURE_NATURAL && wanted.Nature > l.Nature {
-		body.Nature = wanted.Nature
-		l.Nature = wanted.Nature
-		typedgoods.FitNature(l)
-	}
-	untreated := []string{"N"}
-	had := without(l.Treatments.GetCodes(), untreated)
-	added := without(wanted.Treatments.GetCodes(), slices.Concat(had, untreated))
-	if len(added) > 0 && len(without(had, wanted.Treatments.Codes)) == 0 {
-		body.Treatments = &custodyv1.Treatments{List: wanted.Treatments.List, Codes: added}
-		l.Treatments = wanted.Treatments
-	}
-	if body.Nature == 0 && body.Treatments == nil {
-		return steps
-	}
-	return append(steps, body)
-}
-
 func without(codes, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(codes), func(code string) bool { return slices.Contains(others, code) })
 }
 
+// correction is like fillIn for the event that corrects a description, numbers and places.
 func correction(g, wanted, inherited *custodyv1.ItemRegister) *custodyv1.Correct {
 	body := &custodyv1.Correct{}
 	species := g.Description.GetSpecies()
@@ -150,18 +92,6 @@ func correction(g, wanted, inherited *custodyv1.ItemRegister) *custodyv1.Correct
 		if *typedgoods.Places(inherited)[i] == "" { // only an amendment replaces the lot's
 			replace(place, typedgoods.Places(g)[i], *typedgoods.Places(wanted)[i])
 		}
-	}
-	for i, c := range g.Origin[:min(len(g.Origin), len(wanted.Origin))] {
-		switch to := wanted.Origin[i]; {
-		case to.Kind == unknownOrigin && c.Kind != unknownOrigin:
-			g.Origin[i] = &custodyv1.OriginComponent{Kind: unknownOrigin, Metal: c.Metal, Micrograms: c.Micrograms}
-		case len(c.Countries) > 0 && len(to.Countries) > len(c.Countries) && len(without(c.Countries, to.Countries)) == 0:
-			c.Countries = to.Countries
-			c.Mine = ""
-		default:
-			continue
-		}
-		body.Origin = append(body.Origin, &custodyv1.OriginCorrection{Component: uint32(i + 1), Countries: g.Origin[i].Countries})
 	}
 	return body
 }

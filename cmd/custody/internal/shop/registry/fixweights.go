@@ -34,9 +34,6 @@ func (earlier EarlierWeights) Plan(ctx context.Context, s *Service) (_ *planning
 	if err != nil {
 		return nil, "", err
 	}
-	if !r.revises {
-		return nil, "", fault.New(NotFixable, "", "the rules of this ledger cannot correct a record after bench work")
-	}
 	numbers, err := s.book.LineNumbers()
 	if err != nil {
 		return nil, "", err

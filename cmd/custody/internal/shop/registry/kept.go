@@ -146,9 +146,6 @@ func (s *Service) outermostCopy(item *stock.Item) (*custodyv1.ItemView, error) {
 
 // KeptWarnings returns a warning while the book keeps corrections that the ledger could take. It asks no node.
 func (s *Service) KeptWarnings() ([]business.Warning, error) {
-	if !s.core.KnownOnVersion5() {
-		return nil, nil
-	}
 	items, err := s.keptItems()
 	if err != nil || len(items) == 0 {
 		return nil, err
@@ -161,9 +158,6 @@ func (s *Service) KeptWarnings() ([]business.Warning, error) {
 // PlanKept plans to put the book's corrections on the ledger. The book goes on applying those that have to wait.
 // It also returns the items that the batch fixes. It syncs first.
 func (s *Service) PlanKept(ctx context.Context) (_ *planning.Batch, ids []ledger.ItemID, _ error) {
-	if err := s.core.NeedRules(ctx, ledger.RulesVersion5, "putting your book's corrections on the record"); err != nil {
-		return nil, nil, err
-	}
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, nil, err
 	}

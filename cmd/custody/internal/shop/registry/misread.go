@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/recheck"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -67,9 +66,6 @@ func (s *Service) PlanMisread(ctx context.Context, request Misread) (*planning.B
 	}
 	slices.SortFunc(lines, stock.ByNumber)
 	x := &misreadPlan{Service: s, sales: sales}
-	if x.revises, err = s.core.OnVersion5(ctx); err != nil {
-		return nil, err
-	}
 	for _, l := range lines {
 		found := misread[l.ID]
 		switch {
@@ -91,9 +87,8 @@ func (s *Service) PlanMisread(ctx context.Context, request Misread) (*planning.B
 
 type misreadPlan struct {
 	*Service
-	sales   []book.Trade
-	revises bool // rules version 5 is in force
-	fixed   []*record
+	sales []book.Trade
+	fixed []*record
 
 	plans                 []*planning.Plan
 	notes                 []book.Note
@@ -150,18 +145,12 @@ func (x *misreadPlan) obstacle(ctx context.Context, l *stock.Item, found []reche
 		return "", nil
 	case l.State == stock.Sent:
 		text = "withdraw your offer to " + x.core.PartyName(l.With)
-	case l.State == stock.Out && !x.revises:
-		text = "get it back (it is " + l.Status() + ")"
 	case l.State == stock.InStock && records.Blocked(l.Raw().View, records.Altering) != "":
 		text = "wait until its hold or dispute has ended"
 	default:
 		return "", nil
 	}
-	err := x.core.NeedRules(ctx, ledger.RulesVersion4, "")
-	if fault.CodeOf(err) == account.OldRules {
-		return "", nil
-	}
-	return text, err
+	return text, nil
 }
 
 // noteListed notes the countries that a correction takes off, and that screening will still see.
@@ -180,10 +169,6 @@ func (x *misreadPlan) noteListed(found []recheck.Misreading) {
 
 // amend returns nil if the ledger does not let the business change the item.
 func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, found []recheck.Misreading) ([]*planning.Plan, error) {
-	isAtHand := l.State == stock.InStock || len(l.Raw().View.GetWithin()) > 0
-	if !x.revises && (!isAtHand || !x.core.Owns(l.Raw().View)) {
-		return nil, nil
-	}
 	r, err := x.readRecord(ctx, stock.Target{Item: l.ID})
 	if err != nil {
 		return nil, err
@@ -209,10 +194,10 @@ func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, found []recheck.
 	if err != nil {
 		return nil, err
 	}
-	plans, err := x.fixItem(ctx, r, fix, lot)
+	plans, err := x.revise(ctx, r, fix, lot)
 	refusal, _ := errors.AsType[*fault.Error](err)
 	if slices.ContainsFunc(plans, func(p *planning.Plan) bool { return p.Obstacle != nil }) ||
-		refusal != nil && refusal.Code != planning.GoodsNotChecked && !records.IsUnavailable(err) || fault.CodeOf(err) == account.OldRules {
+		refusal != nil && refusal.Code != planning.GoodsNotChecked && !records.IsUnavailable(err) {
 		return nil, nil
 	}
 	x.fixed = append(x.fixed, r)

@@ -113,12 +113,6 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *plan
 			return nil, err
 		}
 	}
-	if err := s.core.FitRules(ctx, r.Goods); err != nil {
-		return nil, err
-	}
-	if err := s.core.NeedRulesOf(ctx, r.Goods, noveltyOf(r.Goods)); err != nil {
-		return nil, err
-	}
 	public, sealed := r.Goods, ""
 	if r.Discreet {
 		if public, sealed, err = seal(r.Goods); err != nil {
@@ -181,24 +175,6 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *plan
 	}
 	p.WarnOfDuplicates()
 	return p, err
-}
-
-// noveltyOf names what may make a registration need later rules.
-func noveltyOf(goods *custodyv1.ItemRegister) string {
-	hasRefiner := func(origin []*custodyv1.OriginComponent) bool {
-		return slices.ContainsFunc(origin, func(c *custodyv1.OriginComponent) bool { return c.Refiner+c.RefinerId != "" })
-	}
-	switch {
-	case typedgoods.IsCultivated(goods):
-		return typedgoods.CultivationText
-	case len(goods.EarlierItem) > 0:
-		return "naming the earlier record of a trade-in"
-	case goods.BillIncomplete:
-		return "an incomplete list of parts"
-	case hasRefiner(goods.Origin), slices.ContainsFunc(goods.Bill, func(l *custodyv1.BillLine) bool { return hasRefiner(l.Origin) }):
-		return "naming a refiner"
-	}
-	return business.UnknownValuesText
 }
 
 // Purchase is what the book keeps of goods that were bought outside the ledger.

@@ -25,7 +25,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// This file has fixes under rules version 5, where an owner restates its goods whatever they have been through.
+// In a fix, an owner restates its goods whatever they have been through.
 
 // Codes of warnings about a restatement.
 const (
@@ -123,7 +123,7 @@ func (s *Service) checkRevisable(r *record) error {
 	return nil
 }
 
-// revise is fixItem under rules version 5. Every fix takes this path, whether a person, a list or a supplier gave its
+// revise plans the fix of one item. Every fix takes this path, whether a person, a list or a supplier gave its
 // values. It also records the corrections that the book has kept of the item.
 func (s *Service) revise(ctx context.Context, r *record, f Fix, lot *Lot) ([]*planning.Plan, error) {
 	if err := s.checkRevisable(r); err != nil {
@@ -175,9 +175,6 @@ func (s *Service) revise(ctx context.Context, r *record, f Fix, lot *Lot) ([]*pl
 
 // reviseTo plans the mildest events that turn the item into a draft.
 func (s *Service) reviseTo(ctx context.Context, r *record, d *draft, endsKept bool, lot *Lot) ([]*planning.Plan, error) {
-	if err := s.core.FitRules(ctx, d.goods); err != nil {
-		return nil, err
-	}
 	present, err := r.edit(r.public, nil)
 	if err != nil {
 		return nil, err
@@ -206,10 +203,11 @@ func (s *Service) reviseTo(ctx context.Context, r *record, d *draft, endsKept bo
 	// Two older events leave every document in force, so they go first.
 	if d.dropped == nil && !endsKept {
 		if body := s.onlyFillsIn(x, present); body != nil {
-			return s.fixMildly(ctx, x, []proto.Message{body}, lot)
+			warnOfWeights(x.Plan, body)
+			return x.fixMildly(body), nil
 		}
 		if body := s.savesDocuments(x, present); body != nil {
-			return s.fixMildly(ctx, x, []proto.Message{body}, lot)
+			return x.fixMildly(body), nil
 		}
 	}
 	if estimate := s.beforeRecount(x); estimate != nil {
@@ -245,15 +243,17 @@ func (s *Service) onlyFillsIn(x *itemFix, present *custodyv1.ItemRegister) *cust
 // restatement would cost documents.
 func (s *Service) savesDocuments(x *itemFix, present *custodyv1.ItemRegister) *custodyv1.Correct {
 	lost := x.lapsing(provenance.PreviewRevision(x.public, x.signed, nil).LeavesUnchanged)
-	if len(lost) == 0 || !x.Goods.Raw().View.Amendable {
+	view := x.Goods.Raw().View
+	if isOwn := s.core.Owns(view) && len(view.Within) == 0; len(lost) == 0 || !view.Amendable || !isOwn || !s.mayCorrect(view) {
 		return nil
 	}
-	if steps := s.mildSteps(x.record, present, x.signed); len(steps) == 1 {
-		if body, ok := steps[0].(*custodyv1.Correct); ok && len(body.Origin) == 0 {
-			return body
-		}
+	corrected := proto.CloneOf(present)
+	body := correction(corrected, x.signed, x.inherited)
+	if proto.Size(body) == 0 || !sameGoods(corrected, x.signed) {
+		return nil
 	}
-	return nil
+	body.Item, body.Reason = x.Ref(), custodyv1.CorrectReason_CORRECT_REASON_INCORRECT_DATA
+	return body
 }
 
 // restate makes the plan of a fix a restatement, and warns of what that costs.

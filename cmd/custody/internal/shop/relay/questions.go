@@ -247,9 +247,6 @@ func (s *Service) PlanAnswer(ctx context.Context, id, answer string) (*planning.
 	case q.isMixed:
 		return nil, fault.New(registry.NotFixable, "origin", "some of %s has an origin already; fix that item, and give the origin of each share", q)
 	}
-	if err := s.core.NeedRules(ctx, ledger.RulesVersion5, "giving sold goods an origin without a supplier's answer"); err != nil {
-		return nil, err
-	}
 	values := typedgoods.Values{}
 	for _, line := range q.lines {
 		maps.Copy(values, proposal.Change{Line: int(line), Now: typedgoods.Values{"origin": answer}}.Values())

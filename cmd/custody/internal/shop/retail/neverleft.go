@@ -1,10 +1,7 @@
 package retail
 
 import (
-	"context"
-
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -15,11 +12,8 @@ const (
 )
 
 // CheckNeverLeft returns nil if the ledger can still record that released goods never left. Otherwise the error has the
-// code account.OldRules or VoidTooLate, unless no node answered.
-func (s *Returns) CheckNeverLeft(ctx context.Context, v *custodyv1.ItemView) error {
-	if err := s.core.NeedRules(ctx, ledger.RulesVersion4, "recording that goods never left"); err != nil {
-		return err
-	}
+// code VoidTooLate.
+func (s *Returns) CheckNeverLeft(v *custodyv1.ItemView) error {
 	if uint64(s.core.Now().UnixMilli()) > v.GetNeverLeftUntilMs() {
 		return fault.New(VoidTooLate, "", "the ledger records that goods never left only within 7 days of a sale from the shelf; enter a return instead")
 	}

@@ -331,9 +331,7 @@ func (s *Returns) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn)
 		s.core.Planner.Expect(ctx, p, ledger.NotReleaser, stock.States...)
 	}
 	if !in.Exactly {
-		if err := s.mentionRepair(ctx, p); err != nil {
-			return nil, err
-		}
+		s.mentionRepair(p)
 		if err := s.weighReturn(ctx, p, in); err != nil {
 			return nil, err
 		}
@@ -355,24 +353,20 @@ func (s *Returns) PlanTakeBack(ctx context.Context, t stock.Target, in TakingIn)
 	return s.planReturnOfPart(ctx, p, in)
 }
 
-// mentionRepair warns that taking a sold piece back makes it stock, if the ledger has the other way.
-func (s *Returns) mentionRepair(ctx context.Context, p *planning.Plan) error {
+// mentionRepair warns that taking a sold piece back makes it stock.
+func (s *Returns) mentionRepair(p *planning.Plan) {
 	fromVendor := p.Goods.Outgoing != nil && p.Goods.Outgoing.Purpose == book.ForReturn
 	if p.Obstacle != nil || fromVendor || !s.core.SoldToCustomer(p.Goods.Raw().View) {
-		return nil
+		return
 	}
-	if s.CheckNeverLeft(ctx, p.Goods.Raw().View) == nil {
+	if s.CheckNeverLeft(p.Goods.Raw().View) == nil {
 		p.Warn(business.Warning{
 			Code: SaleStays, Routine: true,
 			Message: "The sale and its payments stay listed, as returned, and the piece shows as pre-owned. If it never left the shop, void the sale instead.",
 		})
 	}
-	available, err := s.core.OnVersion3(ctx)
-	if available {
-		p.Warn(business.Warning{
-			Code: business.BecomesStock, Routine: true, Values: map[string]string{"item": p.Goods.Label},
-			Message: "This makes it your own stock again. A piece that only comes in for repair stays the customer's.",
-		})
-	}
-	return err
+	p.Warn(business.Warning{
+		Code: business.BecomesStock, Routine: true, Values: map[string]string{"item": p.Goods.Label},
+		Message: "This makes it your own stock again. A piece that only comes in for repair stays the customer's.",
+	})
 }

@@ -23,11 +23,10 @@ import (
 
 // Codes about goods that come back with another weight than scales can explain.
 const (
-	WeightLost     fault.Code = "weight-lost" // a warning
-	WeightGained   fault.Code = "weight-gained"
-	NotPolishing   fault.Code = "not-polishing" // more, or something else, is missing than bench work takes
-	WhichMetal     fault.Code = "which-metal"
-	LossNeedsRules fault.Code = "loss-needs-rules"
+	WeightLost   fault.Code = "weight-lost" // a warning
+	WeightGained fault.Code = "weight-gained"
+	NotPolishing fault.Code = "not-polishing" // more, or something else, is missing than bench work takes
+	WhichMetal   fault.Code = "which-metal"
 )
 
 // lossPercentMax is the most of a metal part that counts as lost at the bench, as for a melt.
@@ -165,11 +164,6 @@ func (s *Returns) addLoss(ctx context.Context, p *planning.Plan, piece weighedPi
 				Material: metal.Material, Metal: c.Metal, LossMicrograms: c.Micrograms,
 			})
 		}
-	} else if available, err := s.core.OnVersion3(ctx); !available {
-		if err != nil {
-			return err
-		}
-		return refuse(LossNeedsRules, "mass", "Your ledger's rules record a loss only of a mounting that has its own record.")
 	} else {
 		body.LineLoss = &custodyv1.LineLoss{BillLine: metal.line, Micrograms: lost}
 	}

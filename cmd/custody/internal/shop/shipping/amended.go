@@ -28,9 +28,6 @@ func (l *ShipmentLine) noteAmendment(item *stock.Item) {
 // AmendmentNotices tells the holder of memo goods that their owner has fixed the record since it sent them.
 // It asks no node.
 func (s *Shipments) AmendmentNotices() (notices []string, _ error) {
-	if !s.core.KnownOnVersion5() {
-		return nil, nil
-	}
 	items, err := s.core.Stock.Items(book.In(book.Busy))
 	if err != nil {
 		return nil, err

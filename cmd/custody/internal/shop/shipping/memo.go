@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -357,14 +358,16 @@ func (s *Memos) finishKept(ctx context.Context) (signed bool, err error) {
 		if err := s.acceptNext(ctx, p, agreed); err != nil || slices.ContainsFunc(p.Warnings, needsPerson) {
 			continue
 		}
-		if _, err := s.core.Outbox.Execute(ctx, outbox.Operation{Plan: planning.Planned(p.plans...), Decide: outbox.AcceptAll}); err != nil {
+		if _, err := s.core.Outbox.Execute(ctx, outbox.Operation{Plan: planning.Planned(p.plans...), Decide: outbox.AcceptAll}); fault.CodeOf(err) == account.OldRules {
+			continue // a sync must go on while the goods wait for the vote
+		} else if err != nil {
 			return signed, err
 		}
 		signed, saleIsDue = true, true
 	}
 	if saleIsDue && s.core.Secret() != nil {
 		text, err := s.receiving.releaseWaiting(ctx, true)
-		if signed = signed || text != ""; err != nil {
+		if signed = signed || text != ""; err != nil && fault.CodeOf(err) != account.OldRules {
 			return signed, err
 		}
 	}

@@ -64,6 +64,9 @@ func (s *Service) lockImport(ctx context.Context, i *Import, o ImportOptions) (b
 	if err := cmp.Or(s.core.CheckNotCarried(ledger.ItemID{}), i.Refusal()); err != nil {
 		return business.Signer{}, err
 	}
+	if err := s.core.CheckTradeRules(ctx); err != nil {
+		return business.Signer{}, err
+	}
 	signer, err := s.core.Signer() // before the lock: it may wait for a person
 	switch {
 	case err != nil || i.unlock != nil:
@@ -170,6 +173,11 @@ func (s *Service) CommitImport(ctx context.Context, i *Import, o ImportOptions) 
 	}
 	if i.Plan.ToRegister() > 0 {
 		if err := s.core.CheckKey(ledger.ScopeRegister); err != nil {
+			return r, err
+		}
+	}
+	if i.Plan.ToRegister()+len(i.Plan.Updates) > 0 {
+		if err := s.core.MoveUpForWrite(ctx); err != nil {
 			return r, err
 		}
 	}

@@ -142,7 +142,7 @@ func (s *Service) planCorrection(ctx context.Context, v itemValues) (one correct
 		return one, err
 	}
 	// The parcel that a set stone came from has its own row, so the row of a piece does not speak for it.
-	fix := registry.Fix{Values: v.values, Lot: !v.isSet, RecordOnly: true}
+	fix := registry.Fix{Values: v.values, Lot: !v.isSet}
 	if one.batch, err = s.proposals.PlanFix(ctx, stock.Target{Item: v.item}, fix); err != nil {
 		return one, err
 	}
@@ -163,12 +163,8 @@ func (all *Corrections) refuse(c *Change, err error) error {
 	if isGeneral(err) {
 		return err
 	}
-	text := clauseOf(err)
-	if fault.CodeOf(err) == registry.NeedsNewID {
-		text += "; fix the item by itself to allow that"
-	}
 	all.Impossible = append(all.Impossible, Uncorrected{
-		Place: c.Place, Stock: c.Stock, Code: cmp.Or(fault.CodeOf(err), registry.NotFixable), Message: text,
+		Place: c.Place, Stock: c.Stock, Code: cmp.Or(fault.CodeOf(err), registry.NotFixable), Message: clauseOf(err),
 	})
 	return nil
 }

@@ -19,7 +19,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -406,12 +405,5 @@ func UseAccount(ctx context.Context, f *stocklist.File, a *account.Account) {
 		}
 		defer b.Close()
 		return book.LocaleOf(b).Currency() == "USD"
-	})
-	f.RulesVersion = sync.OnceValue(func() uint32 { return a.RulesVersion(ctx) })
-	f.NeedVersion3 = sync.OnceValue(func() error {
-		if err := a.NeedRules(ctx, ledger.RulesVersion3, "an unknown value or a refiner"); fault.CodeOf(err) == account.OldRules {
-			return err
-		}
-		return nil // what is wrong with profile or nodes shows when something is sent
 	})
 }

@@ -3,7 +3,6 @@ package transfer
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -47,7 +46,6 @@ type Move struct {
 	openings map[ledger.EventID][]book.Opening
 	replays  map[ledger.EventID]ledger.Receipt
 	was, is  *custodyv1.PartyView
-	version  uint32          // of the new ledger's rules
 	numbered map[string]bool // the stock numbers that a registration claims
 	units    []*unit
 
@@ -108,14 +106,13 @@ func (m *Move) load(ctx context.Context) error {
 	}
 	old, oldErr := m.from.Client.TreeHead(ctx, 0, client.Linearizable)
 	syncErr := m.from.SyncLedger(ctx)
-	status, statusErr := m.to.Client.Status(ctx)
+	rulesErr := m.to.CheckTradeRules(ctx)
 	was, wasErr := m.from.Client.GetParty(ctx, m.from.Book.Party, client.Linearizable)
 	is, isErr := m.to.Client.GetParty(ctx, m.to.Book.Party, client.Linearizable)
 	rows, rowsErr := m.from.Book.Rows(book.In(book.Shelf, book.Busy, book.Gone))
 	openings, openingsErr := m.from.Book.AllOpenings()
 	replays, err := m.to.Book.Replays()
 	m.size = old.Size
-	m.version = max(status.GetRulesVersion(), m.to.Client.Members().RulesVersion())
 	m.was = was.GetParty()
 	m.is = is.GetParty()
 	m.openings = openings
@@ -123,7 +120,7 @@ func (m *Move) load(ctx context.Context) error {
 	for _, row := range rows {
 		m.rows[row.ID] = row
 	}
-	return cmp.Or(oldErr, syncErr, statusErr, wasErr, isErr, rowsErr, openingsErr, err)
+	return cmp.Or(oldErr, syncErr, rulesErr, wasErr, isErr, rowsErr, openingsErr, err)
 }
 
 // checkTarget refuses to carry one stock to two businesses.
@@ -221,8 +218,6 @@ func (m *Move) add(u *unit) error {
 func (m *Move) obstacle(e *ledger.Event) string {
 	document, _ := e.Body.(*custodyv1.Attest)
 	switch expires := document.GetExpiresMs(); {
-	case e.RulesVersion() > m.version:
-		return fmt.Sprintf("its history needs rules version %d, and the association follows version %d", e.RulesVersion(), m.version)
 	case m.was.Country != m.is.Country:
 		return "your business has another country at the association than in your old records"
 	case e.Party != m.from.Book.Party || len(e.Signers) > 1:

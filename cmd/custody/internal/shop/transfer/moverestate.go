@@ -45,8 +45,6 @@ func (m *Move) restate(ctx context.Context, f *family, row *book.Row, reason str
 		u.steps = []*planning.Plan{newStep(&custodyv1.ItemRegister{}, first, item)}
 	case row.View.Lost || row.View.Stolen:
 		err = fault.New(CannotRestate, "", "it is reported missing")
-	case m.version < ledger.RulesVersion4:
-		err = fault.New(CannotRestate, "", "moving it without its history needs rules version 4")
 	default:
 		u.steps, err = m.registerAnew(ctx, row)
 	}

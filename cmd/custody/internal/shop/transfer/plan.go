@@ -49,7 +49,7 @@ func (s *Service) compare(ctx context.Context, d *Declaration, bought origin.Bou
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
-	if err := s.core.NeedRules(ctx, ledger.RulesVersion4, "importing goods with their earlier owners and warnings"); err != nil {
+	if err := s.core.CheckTradeRules(ctx); err != nil { // before a person answers any question
 		return nil, err
 	}
 	if shipment := d.Declarant.Shipment; !shipment.Buyer.Declarant && d.more == nil {

@@ -46,16 +46,8 @@ func (n *newsPlanner) noteProposal(ctx context.Context, m *match) error {
 	if book.JSONText(all) == book.JSONText(last.Changes) {
 		return nil
 	}
-	mayAdopt, err := n.core.OnVersion5(ctx)
-	if err != nil {
-		return err
-	}
 	notice := "The supplier corrects your " + n.core.RowLabel(m.own) + ": " + proposal.Text(all) + "."
-	advice := " After this import, you can adopt that proposal."
-	if !mayAdopt {
-		advice = " Your papers warn of that until you fix the record by hand, or adopt the proposal under rules version 5."
-	}
-	n.Notices = append(n.Notices, notice+advice)
+	n.Notices = append(n.Notices, notice+" After this import, you can adopt that proposal.")
 	n.notes = append(n.notes, unrecorded.ReceivedProposals.Note(id, unrecorded.Received{
 		Item: m.own.ID, Bought: m.own.View.GetRegisteredIndex(), Size: n.core.Synced(), Serial: last.Serial + 1, Changes: all,
 	}))

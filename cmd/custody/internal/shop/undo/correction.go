@@ -37,7 +37,7 @@ func (r *planner) correctBack(ctx context.Context, l *Line) error {
 			values[name] = ""
 		}
 	}
-	b, err := r.registry.PlanFix(ctx, item, registry.Fix{Values: values, RecordOnly: true})
+	b, err := r.registry.PlanFix(ctx, item, registry.Fix{Values: values})
 	switch {
 	case fault.CodeOf(err) == registry.NothingToFix:
 		return nil

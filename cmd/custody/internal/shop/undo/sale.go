@@ -7,7 +7,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -64,15 +63,12 @@ func (r *planner) voidSale(ctx context.Context, l *Line, p *planning.Plan) error
 		_, ok := e.Event.Body.(*custodyv1.Share)
 		return ok
 	}
-	if p.Goods.Raw().View.NeverLeftUntilMs == 0 && r.core.NeedRules(ctx, ledger.RulesVersion4, "") == nil ||
-		slices.ContainsFunc(history, isShare) { // a return would give the business the partners' shares
+	if p.Goods.Raw().View.NeverLeftUntilMs == 0 || slices.ContainsFunc(history, isShare) { // a return would give the business the partners' shares
 		return fault.New(NoReversal, "", "it had left the shop before the sale, or had co-owners; once it is yours, buy it back")
 	}
-	err = r.returns.CheckNeverLeft(ctx, p.Goods.Raw().View)
-	if code := fault.CodeOf(err); code == account.OldRules || code == retail.VoidTooLate {
+	err = r.returns.CheckNeverLeft(p.Goods.Raw().View)
+	if err != nil {
 		l.Caveat = "The ledger records a return. " + trace + " " + telling.Capital(err.Error()) + "."
-	} else if err != nil {
-		return err
 	}
 	p.SetBody(&custodyv1.Reenter{Item: p.Ref(), Identity: custodyv1.Identity_IDENTITY_STATED, NeverLeft: err == nil})
 	p.Say("Void the "+what+" of", "Voided the "+what+" of")

@@ -271,15 +271,6 @@ func (j *job) parseAdditions(ctx context.Context, texts []string) ([]*custodyv1.
 		if len(line.Origin) > 0 {
 			return nil, fault.New(fault.Invalid, "add", "what is not from stock has no origin; add it to your stock first, with its origin")
 		}
-		if IsOpen(line) {
-			err = j.core.NeedRules(ctx, ledger.RulesVersion3, business.UnknownValuesText)
-		}
-		if err != nil {
-			return nil, fault.At("add", err)
-		}
-		if err := j.core.FitRules(ctx, line); err != nil {
-			return nil, fault.At("add", err)
-		}
 	}
 	return lines, nil
 }

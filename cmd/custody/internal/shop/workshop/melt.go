@@ -3,14 +3,12 @@ package workshop
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -29,11 +27,8 @@ type Melting struct {
 	Label business.Label
 }
 
-// The most that the rules let a melt and, before version 4, a refining lose of a metal.
-const (
-	meltLossPercentMax   = 10
-	refineLossPercentMax = 50
-)
+// meltLossPercentMax is the most that the rules let a melt lose of a metal.
+const meltLossPercentMax = 10
 
 // PlanMelting plans a melt, whose alloy and origin follow from what goes in.
 func (s *Service) PlanMelting(ctx context.Context, r Melting) (*planning.Plan, error) {
@@ -133,23 +128,6 @@ func (b *transformBuilder) pour(mass *custodyv1.Mass) error {
 		Material: metal, Form: custodyv1.Form_FORM_BULK, Mass: mass, Composition: typedgoods.Composition(alloy, out),
 	}}
 	return b.balance(out > in, nil)
-}
-
-// checkRefining sets the obstacle if a refining loses more base metal than the rules in force allow.
-func (s *Service) checkRefining(ctx context.Context, p *planning.Plan, b *transformBuilder) error {
-	needsVersion4 := func(balance *custodyv1.Balance) bool {
-		in := b.in[slices.IndexFunc(b.in, substance{material: balance.Material, metal: balance.Metal}.same)]
-		return balance.Metal > custodyv1.Metal_METAL_RUTHENIUM && balance.LossMicrograms > in.micrograms*refineLossPercentMax/100
-	}
-	if b.body.Process != custodyv1.Process_PROCESS_REFINE || !slices.ContainsFunc(b.body.Balances, needsVersion4) {
-		return nil
-	}
-	err := s.core.NeedRules(ctx, ledger.RulesVersion4, "refining away more than half of a base metal")
-	if old, ok := errors.AsType[*fault.Error](err); ok && old.Code == account.OldRules {
-		p.Refuse(ledger.LossTooLarge, old)
-		return nil
-	}
-	return err
 }
 
 // noteSuppliers adds the suppliers of a melt to the notes of its product, which inherits a purchase only from a single

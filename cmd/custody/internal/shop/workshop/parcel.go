@@ -100,7 +100,7 @@ func (s *Service) PlanSplit(ctx context.Context, item ledger.ItemID, part *custo
 		!wire.IsAlike(m) {
 		p.Note("The weight is worked out from the average stone, and recorded as calculated.")
 	}
-	return p, s.core.FitRules(ctx, body)
+	return p, nil
 }
 
 func describePart(o *custodyv1.Output) string {

@@ -47,7 +47,7 @@ func (s *Service) PlanPutBack(ctx context.Context, lot ledger.ItemID, parts []*b
 	p.Outputs = 1
 	*p.Change() = planning.Change{OfOutput: true, IsRest: true, Continues: lot, Label: label, Sealed: sealed}
 	p.Say("Put parts back into", "Put parts back into")
-	return p, s.core.FitRules(ctx, body)
+	return p, nil
 }
 
 // joined returns goods like those of a line, in the quantity of all the views.

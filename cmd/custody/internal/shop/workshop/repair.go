@@ -16,9 +16,6 @@ type Repair struct{ HandBack bool }
 
 // PlanRepair plans the start or end of a repair. A set stone stands for its piece.
 func (s *Service) PlanRepair(ctx context.Context, t stock.Target, r Repair) (*planning.Plan, error) {
-	if err := s.core.NeedRules(ctx, ledger.RulesVersion3, "a repair"); err != nil {
-		return nil, err
-	}
 	line, err := s.core.Stock.ItemOrNil(t.Item)
 	if err != nil {
 		return nil, err

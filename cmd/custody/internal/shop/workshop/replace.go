@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -134,9 +133,6 @@ func (r Replacement) takesAll(m rules.Matter) (bool, error) {
 
 // removeFromLine takes stones off a line of the bill, and reports whether those are all of it.
 func (j *job) removeFromLine(ctx context.Context, piece *goods, old Component, r Replacement) (all bool, err error) {
-	if err := j.core.NeedRules(ctx, ledger.RulesVersion4, "taking out a stone that has no record of its own"); err != nil {
-		return false, err
-	}
 	line := piece.Bill[old.line-1]
 	if all, err = r.takesAll(telling.MatterOf(line)); err != nil {
 		return false, err

@@ -127,9 +127,6 @@ func (j *job) swapBack(ctx context.Context, piece *goods, w book.Work, stones []
 		j.rework(piece, body)
 	}
 	for _, line := range slices.Backward(stones) {
-		if err := j.core.NeedRules(ctx, ledger.RulesVersion4, "taking out a stone that has no record of its own"); err != nil {
-			return err
-		}
 		j.rework(piece, &custodyv1.Transform{LineRemoval: &custodyv1.LineRemoval{BillLine: line}})
 	}
 	return nil

@@ -172,7 +172,7 @@ func (j *job) loseMetal(ctx context.Context, piece *goods, r Sizing, lost uint64
 		}
 		j.work.Lost.Line, j.work.Lost.Of = removed.Stable(c.line), summary.MaterialOf(telling.MatterOf(piece.Bill[c.line-1]))
 		j.rework(piece, &custodyv1.Transform{LineLoss: &custodyv1.LineLoss{BillLine: c.line, Micrograms: lost}})
-		return j.core.NeedRules(ctx, ledger.RulesVersion3, "taking metal off a mounting that has no record of its own")
+		return nil
 	}
 	mounting, err := j.child(ctx, c.item)
 	if err != nil {

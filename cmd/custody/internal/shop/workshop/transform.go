@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -103,9 +102,6 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*plannin
 	b := &transformBuilder{client: s.core.Client, parts: parts, body: &custodyv1.Transform{
 		Process: t.Process, Country: p.Country("country", t.Country), Treatments: treatments,
 	}}
-	if err := s.core.FitRules(ctx, b.body); err != nil { // the treatments may move to an event of their own
-		return nil, err
-	}
 	if err := b.build(ctx, t); err != nil {
 		return nil, err
 	}
@@ -141,19 +137,7 @@ func (s *Service) PlanTransform(ctx context.Context, t Transformation) (*plannin
 			p.Note(note)
 		}
 	}
-	if err := cmp.Or(s.warnOfLostLines(ctx, p, b), s.checkRefining(ctx, p, b)); err != nil {
-		return nil, err
-	}
-	if err := s.core.FitRules(ctx, b.body); err != nil {
-		return nil, err
-	}
-	err = s.core.NeedRulesOf(ctx, b.body, business.UnknownValuesText)
-	if fault.CodeOf(err) == account.OldRules && len(t.Add) > 0 {
-		err = fault.At("add", err)
-	}
-	if err != nil {
-		return p, err
-	}
+	warnOfLostLines(p, b)
 	err = s.core.Planner.CheckInputs(ctx, p, t.Items[1:])
 	warnOfSorting(p, b.body)
 	return p, err
@@ -212,16 +196,13 @@ func (s *Service) planTakes(ctx context.Context, t Transformation) ([]*planning.
 // LinesLost is the code of the warning that taking a piece apart writes off stones or precious metal.
 const LinesLost fault.Code = "lines-lost"
 
-func (s *Service) warnOfLostLines(ctx context.Context, p *planning.Plan, b *transformBuilder) error {
+func warnOfLostLines(p *planning.Plan, b *transformBuilder) {
 	numbers, names := b.lostLines()
 	if len(numbers) == 0 {
-		return nil
+		return
 	}
-	// Released scripts, which run on older rules, did not stop here.
-	stops, err := s.core.OnVersion3(ctx)
 	p.Warn(business.Warning{
-		Code: LinesLost, Routine: !stops, Values: map[string]string{"first": numbers[0]},
+		Code: LinesLost, Values: map[string]string{"first": numbers[0]},
 		Message: "This writes off as lost, for good: " + strings.Join(names, "; ") + ".",
 	})
-	return err
 }

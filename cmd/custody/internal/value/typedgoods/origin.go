@@ -9,7 +9,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/provenance"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -17,9 +16,6 @@ const (
 	farmedIn = custodyv1.OriginKind_ORIGIN_KIND_FARMED_IN
 	grownIn  = custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN
 )
-
-// CultivationText names what needs rules version 4.
-const CultivationText = "saying where pearls were farmed or stones were grown"
 
 var CultivationPrefix = lazyregexp.New(`(?i)^\s*(?:(farmed|cultured)|(?:lab(?:oratory)?[ -])?grown)[ -]in\b\s*`)
 
@@ -44,13 +40,6 @@ func CultivationOf(nature custodyv1.Nature) custodyv1.OriginKind {
 		return grownIn
 	}
 	return 0
-}
-
-// IsCultivated reports whether goods or one of their lines say where they were farmed or grown.
-func IsCultivated(g *custodyv1.ItemRegister) bool {
-	return slices.ContainsFunc(append([]*custodyv1.BillLine{AsLine(g)}, g.Bill...), func(l *custodyv1.BillLine) bool {
-		return slices.ContainsFunc(l.Origin, func(c *custodyv1.OriginComponent) bool { return provenance.Cultivated(c.Kind) })
-	})
 }
 
 // Origin is where the whole of a row came from, as its registrant states it.

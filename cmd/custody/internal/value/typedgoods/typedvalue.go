@@ -10,7 +10,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -118,15 +117,6 @@ func CountryCode(text string) (string, error) {
 		return code, nil
 	}
 	return "", errors.New("expected an ISO 3166-1 code of two letters such as BE, or a country's name")
-}
-
-// TreatmentCodes writes S, stabilised, as I, impregnated, under rules version 1, which has no S.
-func TreatmentCodes(codes []string, rulesVersion func() uint32) []string {
-	if at := slices.Index(codes, "S"); at >= 0 && rulesVersion() == ledger.RulesVersion1 {
-		codes[at] = "I"
-		slices.Sort(codes)
-	}
-	return slices.Compact(codes)
 }
 
 // TreatmentList is the year that registrations name for the AGTA codes of ledger/vocabulary.

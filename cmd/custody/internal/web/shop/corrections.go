@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
@@ -77,7 +76,7 @@ func fitFix(v *visit, f *filled) error {
 	if err != nil {
 		return err
 	}
-	fixable, buyers, err := v.Shop.Proposals.Fixable(v.R.Context(), stock.Target{Item: f.Line.ID}, addedPartsMax)
+	fixable, buyers, err := v.Shop.Proposals.Fixable(v.R.Context(), stock.Target{Item: f.Line.ID})
 	if err != nil {
 		return err
 	}
@@ -89,22 +88,18 @@ func fitFix(v *visit, f *filled) error {
 	}
 	f.Note = cmp.Or(fixable.Limit, f.Note)
 	f.URLEncoded = true
-	offered := onlyFields(fixFields(f.Line), fixable.Has)
-	f.Fields = append(offered, site.Field{Name: "shown", Type: "carried", Long: true})
-	var moveUp []site.Field
-	if fixable.Limit != "" && !fixable.Revises {
-		if moveUp, err = v.moveUpFields(); err != nil {
-			return err
-		}
-		f.Fields = append(moveUp, f.Fields...)
+	var offered []site.Field
+	if fixable.Limit == "" {
+		offered = fixFields(f.Line)
 	}
+	f.Fields = append(offered, site.Field{Name: "shown", Type: "carried", Long: true})
 	work, err := v.Shop.Undo.LastWork(f.Line.ID)
 	switch {
 	case err != nil:
 		return err
 	case work != nil && v.Shop.Undo.Has(work.ID):
 		f.Fields = slices.Insert(f.Fields, 0, site.Field{Name: "undo-work", Label: "Undo: " + work.Text, Type: "button"})
-	case len(offered) == 0 && moveUp == nil && f.Parts == nil && v.R.Method == http.MethodGet:
+	case len(offered) == 0 && f.Parts == nil && v.R.Method == http.MethodGet:
 		return fault.New(registry.NotFixable, "", "%s", fixable.Limit)
 	}
 	if len(lot.Unsold) > 0 && len(offered) > 0 {
@@ -120,7 +115,7 @@ func fitFix(v *visit, f *filled) error {
 	for _, buyer := range buyers {
 		sold = append(sold, "those of "+buyer+" (as a proposal)")
 	}
-	if len(sold) > 0 && len(offered) > 0 && fixable.Revises {
+	if len(sold) > 0 && len(offered) > 0 {
 		label := "Also fix the pieces of this lot that you sold: " + words.Some(sold, 8, "and")
 		f.Fields = append(f.Fields, site.Field{Name: "sold", Label: label, Choices: []string{"false", "true"}, Wide: true})
 	}
@@ -130,9 +125,7 @@ func fitFix(v *visit, f *filled) error {
 	f.Values = map[string]string{}
 	shown := shownValues{url.Values{}}
 	for name, value := range fixable.Values {
-		if fixable.Has(name) {
-			f.Values[name] = shown.show(name, value, v.InUnit())
-		}
+		f.Values[name] = shown.show(name, value, v.InUnit())
 	}
 	f.Values["shown"] = shown.Encode()
 	return nil
@@ -144,7 +137,7 @@ func (v *visit) setItemsOf(piece *stock.Item) (parts []*namedItem, err error) {
 	if !piece.HasSetItems() {
 		return nil, nil
 	}
-	if piece.State == stock.Gone && v.Shop.KnownOnVersion5() {
+	if piece.State == stock.Gone {
 		if isSold, err := v.Shop.Proposals.IsSold(v.R.Context(), piece.ID); isSold || err != nil {
 			return nil, err
 		}
@@ -157,28 +150,6 @@ func (v *visit) setItemsOf(piece *stock.Item) (parts []*namedItem, err error) {
 		parts = append(parts, namedIn(v.InUnit(), part))
 	}
 	return parts, nil
-}
-
-// onlyFields returns the wanted fields, without the folds and headings that are left empty.
-func onlyFields(all []site.Field, wanted func(name string) bool) (kept []site.Field) {
-	var heading, fold []site.Field // not shown yet
-	for _, field := range all {
-		switch {
-		case field.Type == "heading":
-			heading = []site.Field{field}
-		case field.Type == "fold":
-			fold = []site.Field{field}
-		case field.Type == "end-fold" && fold != nil:
-			fold = nil
-		case field.Type == "end-fold", wanted(field.Name):
-			kept = append(slices.Concat(kept, heading, fold), field)
-			heading = nil
-			fold = nil
-		case strings.HasSuffix(field.Name, "drop"): // the last field of a part
-			heading = nil
-		}
-	}
-	return kept
 }
 
 func fixFields(item *stock.Item) []site.Field {
@@ -257,7 +228,7 @@ func fixMistake(t *task) error {
 		return site.ErrNoPage
 	}
 	shown := shownValues{carried}
-	fix := registry.Fix{Values: typedgoods.Values{}, Lot: t.Values["lot"] == "true", Sold: t.Values["sold"] == "true", NewID: true}
+	fix := registry.Fix{Values: typedgoods.Values{}, Lot: t.Values["lot"] == "true", Sold: t.Values["sold"] == "true"}
 	for _, field := range fixFields(t.Line) {
 		value := t.Values[field.Name]
 		if prefix, isDrop := strings.CutSuffix(field.Name, "drop"); isDrop && value == "true" {
@@ -266,20 +237,11 @@ func fixMistake(t *task) error {
 			fix.Values[field.Name] = changed
 		}
 	}
-	if t.Values["move-up"] == "true" {
-		return moveUp(t, fix.Values)
-	}
 	if t.Values["undo-work"] == "true" {
 		return undoLastWork(t, fix.Values)
 	}
-	done, err := t.fix(func() (request.Request, error) { return t.completeFix(&fix) })
-	if err != nil {
-		return err
-	}
-	if slices.ContainsFunc(done.Warnings, func(w business.CodedWarning) bool { return w.Code == registry.NewID }) {
-		t.item = done.Results[1].Item
-	}
-	return nil
+	_, err = t.fix(func() (request.Request, error) { return t.completeFix(&fix) })
+	return err
 }
 
 func settleMisread(t *task) error {
@@ -298,7 +260,7 @@ func recordKept(t *task) error {
 
 // leftToDo has the codes of the warnings that the result of a fix repeats, because the person has to act on them.
 var leftToDo = []fault.Code{
-	registry.TellBuyer, registry.LotNotFixed, registry.NewID, registry.OriginUnsure, registry.OriginWaits, registry.CorrectionWaits,
+	registry.TellBuyer, registry.LotNotFixed, registry.OriginUnsure, registry.OriginWaits, registry.CorrectionWaits,
 	registry.NameOutdated, proposals.NotAdopted,
 }
 

@@ -104,7 +104,7 @@ func (v *visit) showItem() error {
 	if p.Proposals, err = v.Shop.Proposals.About(l.ID); err != nil {
 		return err
 	}
-	if l.State == stock.Gone && v.Shop.KnownOnVersion5() {
+	if l.State == stock.Gone {
 		if p.MayPropose, err = v.Shop.Proposals.IsSold(v.R.Context(), l.ID); err != nil {
 			return err
 		}

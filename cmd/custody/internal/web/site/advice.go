@@ -34,7 +34,7 @@ const (
 var NextSteps = map[fault.Code]string{
 	book.BadBook:       "If the file is damaged, restore it from your backup.",
 	account.BadKeyFile: "If it is lost or damaged, you need your recovery sheet.",
-	account.OldRules:   "Leave that out, or ask your association for the new rules.",
+	account.OldRules:   "Ask your association for that vote. Until then, you can still return goods, decline offers and report a theft.",
 
 	sshagent.Absent:          "Start the agent. If it has a new socket, quit this program and open it again from where the agent is set up.",
 	sshagent.Locked:          "Unlock the agent, add your key to it, or plug in your card. Then try again.",
@@ -44,7 +44,7 @@ var NextSteps = map[fault.Code]string{
 	sshagent.BadSignature:    "The signature was not used. Check that the right card is plugged in, and restart the agent.",
 	account.NotGovernanceKey: "Open this program with your key file.",
 
-	business.MoveUpFirst: "Choose Fix a mistake on the page of the goods, and move up to the newer rules there.",
+	business.MoveUpFirst: "To work in this archive, first run the command custody gov activate for it.",
 
 	enroll.JoinRefused:               "Call your association. If it sends a new invitation, join with that.",
 	enroll.WrongCode:                 "Type the eight words that the first computer showed with this file.",
@@ -150,7 +150,6 @@ var NextSteps = map[fault.Code]string{
 
 	retail.WeightGained:     "Weigh it again. If metal was added, leave the weight out and choose Add to the piece afterwards; for a new piece, enter what the setter added.",
 	retail.NotPolishing:     "Check the weight and the goods, and ask whoever had them. Without a weight they can come back, and keep the recorded one.",
-	retail.LossNeedsRules:   "Leave the weight out; the record then keeps the old one. Ask your association for the new rules.",
 	registry.OwnEarlierItem: "For that, find it and choose Buy back or take a return.",
 
 	business.ItemMissing:       "If it has turned up, choose Report found on its page.",

@@ -12,7 +12,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/terms"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -125,8 +124,6 @@ func (r looseReader) readOverallGrade() {
 	switch grade, err := terms.OverallGrade(text); {
 	case err != nil || r.Register.Material != terms.Diamond || r.Register.Nature != terms.LabGrown:
 		r.KeepPrivately(c, "the ledger knows premium and standard, of laboratory-grown diamonds only")
-	case r.List.RulesVersion() == ledger.RulesVersion1:
-		r.KeepPrivately(c, "this grade needs rules version 2")
 	default:
 		r.Register.Description.Grade = grade
 	}

@@ -133,7 +133,7 @@ func (said *looseText) readSentence(sentence string) (isPlain bool) {
 
 func (r looseReader) takeTreatments(c *table.Column, said looseText) {
 	g := r.Register
-	codes := typedgoods.TreatmentCodes(slices.Sorted(slices.Values(said.codes)), r.List.RulesVersion)
+	codes := slices.Compact(slices.Sorted(slices.Values(said.codes)))
 	isNew := !terms.HasAll(g.Treatments.GetCodes(), codes)
 	_, stated := r.Cell("treatment")
 	isComposite := slices.Contains(codes, "F") && vocabulary.SpeciesGroup(g.Description.Species) == "corundum"

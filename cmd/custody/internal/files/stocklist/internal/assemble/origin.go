@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
@@ -121,16 +120,12 @@ func parseOrigin(c *table.Column, text string) (*typedgoods.Origin, error) {
 
 const grownIn = custodyv1.OriginKind_ORIGIN_KIND_GROWN_IN
 
-// cultivatedOrigin returns nil, with a warning, unless the goods and the rules in force can have the origin.
+// cultivatedOrigin returns nil, with a warning, unless the goods can have the origin.
 func (r originReader) cultivatedOrigin(origin *typedgoods.Origin, nature custodyv1.Nature) *typedgoods.Origin {
-	switch place := typedgoods.CountryNames(origin.Countries); {
-	case origin.Kind != typedgoods.CultivationOf(nature):
-		r.Warn("only cultured pearls are farmed, and only laboratory-grown stones are grown; the country is not recorded", place)
-	case r.List.RulesVersion() < ledger.RulesVersion4:
-		r.Warn(typedgoods.CultivationText+" needs the associations' vote for rules version 4; the country is not recorded", place)
-	default:
+	if origin.Kind == typedgoods.CultivationOf(nature) {
 		return origin
 	}
+	r.Warn("only cultured pearls are farmed, and only laboratory-grown stones are grown; the country is not recorded", typedgoods.CountryNames(origin.Countries))
 	return nil
 }
 

@@ -15,7 +15,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -136,7 +135,7 @@ func (r originReader) cultivatedBareOrigin(c *table.Column, countries []string) 
 	switch answer, q := r.answerAboutOrigin(c, subject, text, dialog.OriginHolds); {
 	case answer == dialog.OriginHolds:
 		return r.cultivatedOrigin(&typedgoods.Origin{Kind: typedgoods.CultivationOf(nature), Countries: countries}, nature)
-	case q != nil && r.List.RulesVersion() >= ledger.RulesVersion4:
+	case q != nil:
 		r.Questions = append(r.Questions, q.AsOptional())
 	}
 	r.KeepPrivately(c, why)

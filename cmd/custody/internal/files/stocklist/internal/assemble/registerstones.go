@@ -96,7 +96,7 @@ func (b registrar) stoneLine(s *draft.StoneLine, count uint32) *custodyv1.BillLi
 	codes := slices.Sorted(slices.Values(s.Treatments))
 	isRecordable := len(codes) > 0 && (s.Nature == terms.Natural || !slices.Contains(codes, "N") && !slices.Contains(codes, "HP"))
 	if isRecordable {
-		line.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: typedgoods.TreatmentCodes(codes, b.List.RulesVersion)}
+		line.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: slices.Compact(codes)}
 	}
 	if origin := b.stoneOrigin(s); origin != nil {
 		c := origin.Component(line.Mass.GetMicrograms())
@@ -302,8 +302,7 @@ func (b registrar) isTooVagueForList(s *draft.StoneLine) bool {
 	if b.IsConfirmed { // a group that only weighs stones can be given a nature of its own
 		return s.ByName || b.Mapping.Groups[s.Slot].Nature == ""
 	}
-	// A script is not newly refused where the ledger cannot record an unknown nature.
-	return b.Nature == terms.Natural && !b.Loose && (b.List.NeedVersion3 == nil || b.List.NeedVersion3() == nil)
+	return b.Nature == terms.Natural && !b.Loose
 }
 
 func (b registrar) assumeNoNature() {

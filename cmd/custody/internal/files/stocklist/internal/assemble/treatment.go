@@ -62,7 +62,7 @@ func (r looseReader) readTreatments() {
 	}
 	if len(all) > 0 {
 		slices.Sort(all)
-		r.Register.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: typedgoods.TreatmentCodes(all, r.List.RulesVersion)}
+		r.Register.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: slices.Compact(all)}
 	}
 }
 
@@ -122,7 +122,7 @@ func (r looseReader) setTreatments(codes []string) {
 	}
 	if g.Treatments = nil; len(codes) > 0 {
 		slices.Sort(codes)
-		g.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: typedgoods.TreatmentCodes(codes, r.List.RulesVersion)}
+		g.Treatments = &custodyv1.Treatments{List: typedgoods.TreatmentList, Codes: slices.Compact(codes)}
 	}
 }
 

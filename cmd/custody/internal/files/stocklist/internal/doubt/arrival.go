@@ -208,7 +208,7 @@ func (a arrival) hasOrigin(c *table.Column, text string) bool {
 
 func (a arrival) hasTreatments(c *table.Column, text string) bool {
 	listed, _ := c.Words.Read(text, parse.Treatments)
-	codes := typedgoods.TreatmentCodes(strings.Fields(listed), a.row.List.RulesVersion)
+	codes := slices.Compact(strings.Fields(listed))
 	return a.anyStone(c, func(line *custodyv1.BillLine) bool {
 		return line.Treatments != nil && parse.RecordsTreatments(line.Treatments.Codes, codes)
 	})

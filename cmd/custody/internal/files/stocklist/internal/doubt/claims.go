@@ -35,7 +35,7 @@ func (b billChecker) checkClaims() {
 				b.Suspects = append(b.Suspects, word)
 			case b.MeantLoose && !terms.IsAbbreviation(word): // a loose stone has no further parts that the word could name
 			case !settled && !b.Prose.Boilerplate[k.Statement] && !b.isMakersName(word):
-				b.doubtWord(word)
+				b.Doubt(readout.UnknownWords, word)
 			case k.Rank == table.InName && slices.Contains(k.UnknownNeighbors, word) && !b.isMakersName(word):
 				b.Mark(readout.UnknownWords, word) // the columns list all parts, but the word may change what one of them is
 			}
@@ -69,15 +69,6 @@ func (b billChecker) checkMetalsAmongStones(k draft.Claim) {
 	isPlatedWithAnything := slices.Contains(k.Metals, parse.Alloy{Plating: true})
 	if k.SettingNeighbors != nil && (isPlatedWithAnything || slices.ContainsFunc(parse.MergeMetals(k.Metals), isMissing)) {
 		b.Doubt(readout.UnusedCell, b.Cite(k.Column))
-	}
-}
-
-// doubtWord notes an unknown word. A ledger before rules version 3 has no open bills, so there the row is only marked.
-func (b billChecker) doubtWord(word string) {
-	if b.List.NeedVersion3 != nil && b.List.NeedVersion3() != nil {
-		b.Mark(readout.UnknownWords, word)
-	} else {
-		b.Doubt(readout.UnknownWords, word)
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // ApplyLimits bounds what a row puts into the book. Text that identifies something makes a bad line, and text
@@ -73,17 +72,5 @@ func CheckLooseRules(r *draft.Reading) {
 func CheckGoodsRules(r *draft.Reading) {
 	if _, rejection := typedgoods.Rejection(r.Register); rejection != nil {
 		r.Fail(nil, "goods that the ledger takes: "+rejection.Message)
-	} else if r.List.NeedVersion3 != nil && needsVersion3(r.Register) {
-		if err := r.List.NeedVersion3(); err != nil {
-			r.Fail(nil, "the weight, fineness and nature of every part: "+err.Error())
-		}
 	}
-}
-
-// needsVersion3 reports whether goods have a value that is unknown, or a refiner.
-func needsVersion3(g *custodyv1.ItemRegister) bool {
-	hasRefiner := func(c *custodyv1.OriginComponent) bool { return c.Refiner != "" }
-	return g.Mass == nil || g.BillIncomplete || slices.ContainsFunc(g.Origin, hasRefiner) || slices.ContainsFunc(g.Bill, func(l *custodyv1.BillLine) bool {
-		return l.Mass == nil || l.Metal != 0 || l.NatureUnknown || slices.ContainsFunc(l.Origin, hasRefiner)
-	})
 }

@@ -336,7 +336,7 @@ func (r looseChecker) unsignedWords(c *table.Column, text string) string {
 	}
 	codes, err := parse.Treatments(left)
 	signed := r.Register.GetTreatments().GetCodes()
-	if err == nil && codes != "" && parse.RecordsTreatments(signed, typedgoods.TreatmentCodes(strings.Fields(codes), r.List.RulesVersion)) {
+	if err == nil && codes != "" && parse.RecordsTreatments(signed, slices.Compact(strings.Fields(codes))) {
 		return ""
 	}
 	return left

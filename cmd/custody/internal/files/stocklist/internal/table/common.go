@@ -13,10 +13,6 @@ import (
 // Setting is what the caller knows beside a file's content and its answers.
 type Setting struct {
 	Name string // of the file, for messages
-	// RulesVersion is asked where a cell needs more than version 1, which is assumed unless the caller sets this.
-	RulesVersion func() uint32
-	// NeedVersion3, if set, is asked where a row needs rules version 3. Its error makes the row a bad line.
-	NeedVersion3 func() error
 	// InDollars, if set, reports whether the business's own currency is USD. Without an answer, $ then means USD.
 	InDollars func() bool
 	// Reviewed says that a person reviews the rows, so that the list keeps its entries.
