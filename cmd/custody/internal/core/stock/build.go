@@ -10,7 +10,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // Builder makes items. It is the one place where the ledger's record and the private book are joined.
@@ -119,30 +118,10 @@ func (b *Builder) applyBook(item *Item) error {
 			return err
 		}
 	}
-	if slices.ContainsFunc(item.Concerns, summary.Concern.Corrects) {
-		return b.correctGoods(item)
+	if item.Concerns.Has(summary.CorrectedInBook) {
+		item.Figures, err = b.stock.unrecorded.Figures(item.ID)
 	}
-	return nil
-}
-
-// correctGoods puts the book's corrections into Goods and Description. Item.setSummary does that for the Summary.
-func (b *Builder) correctGoods(item *Item) (err error) {
-	if item.Figures, err = b.stock.unrecorded.Figures(item.ID); err != nil {
-		return err
-	}
-	if hasGoods, err := item.loadGoods(); !hasGoods { // the concerns still give the corrections
-		return err
-	}
-	recorded, err := item.readParts()
-	if err != nil {
-		return err
-	}
-	whole := item.corrected(recorded)
-	item.Goods = Goods{whole.Goods}
-	if item.Figures != nil {
-		item.Description = whole.NameIn(telling.Tag{})
-	}
-	return nil
+	return err
 }
 
 // loadGoods reads the goods of a brief item, and reports whether the item has them now.
@@ -220,29 +199,6 @@ func (item *Item) readParts() (*records.Record, error) {
 		return &records.Record{Copy: item.row.Copy}, nil
 	}
 	return item.builder.stock.records.WithParts(item.row.Copy, 0)
-}
-
-// correctedParts returns a copy of recordedParts in which all Goods have the book's corrections.
-func (item *Item) correctedParts() *records.Record { return item.corrected(item.recordedParts()) }
-
-// corrected returns a copy of the item's record in which all Goods have the book's corrections.
-func (item *Item) corrected(recorded *records.Record) *records.Record {
-	return correctRecord(recorded, item.Figures, item.Concerns.Filter(summary.Concern.Corrects))
-}
-
-func correctRecord(record *records.Record, figures []book.Figure, corrections summary.Concerns) *records.Record {
-	corrected := &records.Record{Copy: record.Copy}
-	if len(figures) > 0 {
-		// The figure of a set item also changes the weight of each piece around it.
-		inside := record.Items()
-		figures = slices.DeleteFunc(slices.Clone(figures), func(f book.Figure) bool { return !slices.Contains(inside, f.Item) })
-		corrected.Goods = unrecorded.WithFigures(record.Goods, record.ID, figures)
-	}
-	corrected.Goods = unrecorded.WithCountries(corrected.Goods, corrections)
-	for _, part := range record.Parts {
-		corrected.Parts = append(corrected.Parts, correctRecord(part, figures, corrections))
-	}
-	return corrected
 }
 
 // addRepairConcerns gives a piece its repairConcerns.

@@ -49,7 +49,7 @@ func (item *Item) flattened() (piece *custodyv1.ItemRegister, isWhole bool) {
 	if item.Goods.ItemRegister == nil {
 		return nil, false
 	}
-	whole := item.correctedParts()
+	whole := item.recordedParts()
 	if whole.NameIn(telling.Tag{}) != item.Description {
 		return nil, false
 	}

@@ -28,7 +28,7 @@ func (item *Item) NamedGems() string {
 	if names == nil {
 		return ""
 	}
-	_, given := names.Summary(item.outline(item.correctedParts()))
+	_, given := names.Summary(item.outline(item.recordedParts()))
 	return strings.Join(given, " and ")
 }
 

@@ -25,14 +25,15 @@ type Item struct {
 	book.Private
 	HasPicture bool
 
-	// What the goods are, with the book's corrections.
+	// What the goods are, by their record.
 	Goods       Goods
 	Summary     *Summary
 	Description string // such as "round diamond 1.01 ct G VS1"
 	Report      string // such as "GIA 2141438171", or several with commas between
 	Micrograms  uint64 // of loose stones and pearls; 0 for what is not sold by the carat
 	Route       summary.Route
-	// Figures are the finenesses and weights that the book has corrected, in the item and in all that is set in it.
+	// Figures are the stored corrections of finenesses and weights, in the item and in all that is set in it. They are
+	// warnings, and change no value.
 	Figures []book.Figure
 	// Concerns include the private ones. An item that is not described may lack those of the rank Note.
 	Concerns summary.Concerns

@@ -79,7 +79,7 @@ func (item *Item) descriptionWith(tag telling.Tag, rename func(rules.Matter) str
 	if item.Goods.ItemRegister == nil {
 		return item.Description
 	}
-	whole := item.correctedParts()
+	whole := item.recordedParts()
 	if whole.NameIn(telling.Tag{}) != item.Description {
 		return item.Description
 	}

@@ -21,7 +21,7 @@ func (item *Item) PaperName() string {
 		return ""
 	}
 	item = item.WithGoods()
-	outline := item.outline(item.correctedParts())
+	outline := item.outline(item.recordedParts())
 	if item.Summary != nil {
 		return format.PaperNameWith(item.NameWithoutOldSize(), outline, item.Summary.Summary)
 	}
@@ -33,9 +33,9 @@ func (item *Item) NameWithoutOldSize() string { return format.WithoutOldSize(ite
 
 // NameSurvives reports whether papers would give as much of the shop's name if the item had other goods.
 func (item *Item) NameSurvives(goods *custodyv1.ItemRegister) bool {
-	fixed := *item.correctedParts()
+	fixed := *item.recordedParts()
 	fixed.Goods = goods
-	name, before := item.NameWithoutOldSize(), item.outline(item.WithGoods().correctedParts())
+	name, before := item.NameWithoutOldSize(), item.outline(item.WithGoods().recordedParts())
 	return len(format.PaperName(name, item.outline(&fixed))) >= len(format.PaperName(name, before))
 }
 

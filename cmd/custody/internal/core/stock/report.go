@@ -75,7 +75,7 @@ func (item *Item) GoodsWithSetItems() Goods {
 	if setCount == 0 {
 		return item.Goods
 	}
-	whole := item.correctedParts()
+	whole := item.recordedParts()
 	goods := proto.CloneOf(whole.Goods)
 	goods.BillIncomplete = goods.BillIncomplete || len(whole.Parts) < setCount
 	for _, part := range whole.Parts {

@@ -114,5 +114,5 @@ func (item *Item) PaperDescription(notes telling.ShopNotes) string {
 // materials returns the outline of the goods as the book corrects them.
 func (item *Item) materials() *summary.Summary {
 	item = item.WithGoods()
-	return item.outline(item.correctedParts())
+	return item.outline(item.recordedParts())
 }

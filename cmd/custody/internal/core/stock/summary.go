@@ -14,40 +14,30 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Summary is the summary of an item with the book's corrections and the suppliers' contrary answers applied.
+// Summary is the summary of an item with the suppliers' contrary answers applied. A stored correction of a country
+// counts as such an answer.
 // It must never be signed or put into a proof; the ledger's own summary is a records.Summary.
 type Summary struct {
 	*summary.Summary
-	// Corrections are those that were applied.
+	// Corrections are the warnings that the record has a wrong or misread value.
 	Corrections summary.Concerns
-	// LacksRecordedPart says that the book has taken out a part. The part numbers of concerns still count that part.
-	LacksRecordedPart bool
 
 	// These fields are as in records.Summary. Only the Summary of an Item has them.
 	Places  []records.PartPlace
 	Basis   proof.Basis
 	Current bool
-
-	// stated has the answers but not the corrections, since a corrected country still counts in screening.
-	stated *summary.Summary
 }
 
-// NewSummary applies those of some concerns that correct or contradict the record. It does not change its arguments.
+// NewSummary applies those of some concerns that contradict the record. It does not change its arguments.
 func NewSummary(recorded *records.Summary, concerns summary.Concerns) *Summary {
 	s := &Summary{
+		Summary:     new(*recorded.WithAnswers(concerns)),
 		Corrections: concerns.Filter(summary.Concern.Corrects),
 		Places:      recorded.Places,
 		Basis:       recorded.Basis,
 		Current:     recorded.Current,
-		stated:      recorded.WithAnswers(concerns),
 	}
-	s.Summary = new(*s.stated)
-	for _, part := range slices.Backward(unrecorded.ApplyCorrections(s.Summary, s.Corrections)) {
-		s.LacksRecordedPart = true
-		if part < len(s.Places) {
-			s.Places = slices.Concat(s.Places[:part], s.Places[part+1:])
-		}
-	}
+	s.Parts = s.WithAnswers(unrecorded.CountriesAsAnswers(s.Corrections, recorded)).Parts // Corrections has their words
 	return s
 }
 

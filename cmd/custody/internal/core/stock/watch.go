@@ -104,7 +104,7 @@ func (w Watch) Goods(goods *summary.Summary) string {
 
 // Flags reports whether the sentence of Summary says that goods are flagged, and not only undetermined.
 func (w Watch) Flags(s *Summary) bool {
-	r := w.screener.Stated(s.stated, uint64(w.service.Now().UnixMilli()))
+	r := w.screener.Stated(s.Summary, uint64(w.service.Now().UnixMilli()))
 	return r != nil && r.Verdict == screen.Flagged
 }
 
@@ -130,4 +130,4 @@ func (w Watch) Registration(goods *custodyv1.ItemRegister) (string, error) {
 }
 
 // Summary is like Goods for an item's summary. It judges a country that the book has corrected too.
-func (w Watch) Summary(s *Summary) string { return w.Goods(s.stated) }
+func (w Watch) Summary(s *Summary) string { return w.Goods(s.Summary) }

@@ -124,7 +124,7 @@ type recordedValue struct {
 	field   summary.Field
 }
 
-// settledValues are the values that the owner has decided on: true if corrected, and false if confirmed.
+// settledValues are the values that the owner has corrected or confirmed.
 type settledValues map[recordedValue]bool
 
 // addCorrections adds the concerns of all corrections except figures, and returns the values that they settle.
@@ -143,7 +143,7 @@ func addCorrections(to corrections, kept map[ledger.ItemID][]book.Correction, go
 				if item != source && slices.ContainsFunc(kept[item], isSame) {
 					continue // the item's own correction overrides the correction of its source
 				}
-				settled[recordedValue{item, c.Of, c.Was, c.Field}] = c.Now != c.Was
+				settled[recordedValue{item, c.Of, c.Was, c.Field}] = true
 				if c.Now != c.Was {
 					to.addConcern(item, concernOfCorrection(c))
 				}
@@ -170,38 +170,20 @@ func (s *Finder) addMisreadings(
 	for source, list := range misread {
 		for _, m := range list {
 			lacksCountry := func(g *custodyv1.ItemRegister) bool { return LinesWith(g, m.Change) == nil }
-			isSame := func(other recheck.Misreading) bool { return other.Change == m.Change }
 			for _, item := range goods.having(source, m.Change) {
 				// If an earlier version of the item lacked the country, a person has entered the country since.
 				isSetByPerson := slices.ContainsFunc(earlier[item], lacksCountry)
 				if isSetByPerson || slices.Contains(to.misread[item], m) {
 					continue
 				}
-				isCorrected, isSettled := settled[recordedValue{item, m.Of, m.Was, m.Field}]
-				if !isSettled {
+				if !settled[recordedValue{item, m.Of, m.Was, m.Field}] {
 					to.misread[item] = append(to.misread[item], m)
 					to.addConcern(item, summary.Concern{Code: summary.OriginMisread, Changes: summary.Changes{m.Change}})
-					continue
-				}
-
-				// A misreading that only the book corrects is listed again once the record itself can be amended.
-				canAmend := s.IsAmendable(goods.rows[item].Copy, m.Change)
-				if isCorrected && canAmend && !slices.ContainsFunc(to.misread[item], isSame) {
-					to.misread[item] = append(to.misread[item], recheck.Misreading{Change: m.Change, Text: m.Text})
 				}
 			}
 		}
 	}
 	return nil
-}
-
-// IsAmendable reports whether rules version 4 lets the business amend the countries of a change, now or once a passing
-// obstacle such as an offer is gone. Lost and stolen goods may never come back, so they do not count.
-func (s *Finder) IsAmendable(goods book.Copy, c summary.Change) bool {
-	v := goods.View
-	isMissing := v.GetLost() || v.GetStolen()
-	mayAmend := v.GetAmendable() && s.Owns(v) && !isMissing
-	return mayAmend && goods.Goods != nil && LinesWith(goods.Goods, c) != nil
 }
 
 // restsOn reports whether a part that comes from one of the items has the old value of a change, with no document to
@@ -232,9 +214,10 @@ func LinesWith(g *custodyv1.ItemRegister, c summary.Change) (numbers []int) {
 	return numbers
 }
 
-// ApplyCorrections gives a summary the values of an item's BookCorrections, and returns the indexes of the parts that
-// it removes. It changes only countries and figures, and alters no slice that others may share.
-func ApplyCorrections(s *summary.Summary, corrections summary.Concerns) (absent []int) {
+// ApplyCorrections gives the summary in a supplier's stored declaration the values that the supplier corrects, so that
+// they can be registered. It changes only countries and figures, and alters no slice that others may share.
+func ApplyCorrections(s *summary.Summary, corrections summary.Concerns) {
+	var absent []int
 	for _, concern := range corrections {
 		c := concern.Changes[0]
 		s.Parts = slices.Clone(s.Parts)
@@ -248,7 +231,6 @@ func ApplyCorrections(s *summary.Summary, corrections summary.Concerns) (absent 
 	for _, part := range slices.Backward(absent) { // concerns are in the order of their parts
 		s.Parts = slices.Delete(s.Parts, part, part+1)
 	}
-	return absent
 }
 
 // applyCountries replaces the old countries of a change in all parts of its material, except where a document supports

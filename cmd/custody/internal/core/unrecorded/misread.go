@@ -22,8 +22,8 @@ const misreadItemsSetting book.Setting = "misread items"
 // OriginsMisread is the code of the warning that goods have an origin that their list did not state.
 const OriginsMisread fault.Code = "origins-misread"
 
-// Misreadings returns the misread origins that the owner has neither corrected nor confirmed, and those that only
-// the book corrects although the record can now be amended. It asks no node, and the result is shared.
+// Misreadings returns the misread origins that the owner has neither corrected nor confirmed.
+// It asks no node, and the result is shared.
 func (s *Finder) Misreadings() (map[ledger.ItemID][]recheck.Misreading, error) {
 	found, err := s.Corrections()
 	return found.misread, err

@@ -113,6 +113,16 @@ func (p *snapshot) concernsForOffer(offered OfferedGoods) (summary.Concerns, err
 	return concerns, nil
 }
 
+// CountriesAsAnswers returns the corrections of countries among some corrections, as contrary answers about goods.
+func CountriesAsAnswers(corrections summary.Concerns, goods *records.Summary) (answers summary.Concerns) {
+	for _, c := range corrections {
+		if c.Changes[0].Field == summary.FieldCountries {
+			answers = append(answers, asAnswers(c, goods)...)
+		}
+	}
+	return answers
+}
+
 // asAnswers returns a correction of the book as what it is to a receiver: a supplier's word against the record.
 // It returns any other concern as it is. goods may be nil.
 func asAnswers(c summary.Concern, goods *records.Summary) (answers summary.Concerns) {

@@ -209,10 +209,6 @@ func addParticulars(r *Item, g goods) {
 	for _, c := range i.Claims {
 		r.Claims = append(r.Claims, Claim{Claim: vocabulary.Word(c.Claim), Evidence: telling.Level(c.Level), Disputed: c.Disputed, Papers: indexes(c.Papers())})
 	}
-	isCorrectedInBook := i.Matter.Mass != g.facts.Matter.Mass || !slices.Equal(i.Matter.Composition, g.facts.Matter.Composition)
-	if isCorrectedInBook {
-		return
-	}
 	if i.Declared.GetDeclared() != "" {
 		r.Mass.Declared = i.Declared.Declared + " " + vocabulary.UnitWord(i.Declared.Unit)
 	}

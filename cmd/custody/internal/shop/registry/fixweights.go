@@ -56,7 +56,7 @@ func (earlier EarlierWeights) Plan(ctx context.Context, s *Service) (_ *planning
 		return nil, "", fault.New(NothingToFix, "", "the record of %s has that weight already", r.Goods.Title())
 	}
 	if at := slices.IndexFunc(r.Warnings, func(w business.Warning) bool { return w.Code == DocumentsLapse }); at >= 0 {
-		return nil, "", fault.New(NotFixable, "", "if the record is corrected, %s", r.Warnings[at].Message)
+		return nil, "", fault.New(NotFixable, "", "%s To accept that, fix the weight by itself", r.Warnings[at].Message)
 	}
 
 	// Readers excuse a restatement that only drops metal, or only gives back the last loss; see telling.UndoesMetalWork.

@@ -22,7 +22,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// This file moves the corrections that the book has kept under older rules onto the ledger.
+// Earlier releases kept some corrections only in the book. They are warnings until this file puts them on the ledger.
 
 // Codes of warnings about those corrections.
 const (
@@ -39,6 +39,18 @@ func (r *record) ownFigures() []book.Figure {
 	return slices.DeleteFunc(slices.Clone(r.Goods.Figures), func(f book.Figure) bool { return f.Item != r.Item })
 }
 
+// told returns the goods as a fix would record them unless it gives other values: with the book's stored corrections.
+func (r *record) told() *custodyv1.ItemRegister {
+	return r.corrected(slices.DeleteFunc(r.ownFigures(), isAbsent))
+}
+
+func materialName(line int) string {
+	if line == 0 {
+		return "material"
+	}
+	return typedgoods.LinePrefix(line) + "material"
+}
+
 // corrected returns the goods with some figures, and with the countries that the owner has corrected in the book.
 func (r *record) corrected(figures []book.Figure) *custodyv1.ItemRegister {
 	settled := r.Goods.Concerns.Filter(func(c summary.Concern) bool { return c.Code == summary.CorrectedInBook })
@@ -46,7 +58,7 @@ func (r *record) corrected(figures []book.Figure) *custodyv1.ItemRegister {
 }
 
 // withKeptValues adds the book's corrections to the values that a person has typed, which win. It reports whether the
-// result settles those corrections, so that the book must stop applying them.
+// result settles those corrections, so that their warnings must end.
 func (r *record) withKeptValues(typed typedgoods.Values) (values typedgoods.Values, endsKept bool) {
 	figures := r.ownFigures()
 	if slices.ContainsFunc(figures, isUnknownFineness) { // only a person can say what a melt has become
@@ -155,7 +167,7 @@ func (s *Service) KeptWarnings() ([]business.Warning, error) {
 	return []business.Warning{{Code: CorrectionsKept, Message: message}}, nil
 }
 
-// PlanKept plans to put the book's corrections on the ledger. The book goes on applying those that have to wait.
+// PlanKept plans to put the book's corrections on the ledger. Those that have to wait stay warnings.
 // It also returns the items that the batch fixes. It syncs first.
 func (s *Service) PlanKept(ctx context.Context) (_ *planning.Batch, ids []ledger.ItemID, _ error) {
 	if err := s.core.Sync(ctx); err != nil {

@@ -3,7 +3,6 @@ package registry
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -25,10 +24,9 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
-// Codes of the warnings of PlanMisread. Each item has one of the first four. OriginWaits is also the error if all wait.
+// Codes of the warnings of PlanMisread. Each item has one of the first three. OriginWaits is also the error if all wait.
 const (
 	OriginAmended fault.Code = "origin-amended"
-	KeptInBook    fault.Code = "kept-in-book"
 	OriginUnsure  fault.Code = "origin-unsure"
 	OriginWaits   fault.Code = "origin-waits"
 	OriginStays   fault.Code = "origin-stays"
@@ -43,8 +41,13 @@ type Misread struct {
 	Right bool            // the owner knows that the recorded origins are true
 }
 
-// PlanMisread plans to correct each record on the ledger or, where the rules allow no amendment, in the book. It syncs first.
-func (s *Service) PlanMisread(ctx context.Context, request Misread) (*planning.Batch, error) {
+// Proposer plans to tell the buyers of an item of the right values, and reports whether all of the item is sold
+// to members, so that the business cannot fix its record.
+type Proposer func(item ledger.ItemID, right typedgoods.Values) (isSold bool, _ error)
+
+// PlanMisread plans to correct each record on the ledger. An item whose record cannot be corrected now stays listed.
+// It syncs first.
+func (s *Service) PlanMisread(ctx context.Context, request Misread, propose Proposer) (*planning.Batch, error) {
 	if err := s.core.Sync(ctx); err != nil {
 		return nil, err
 	}
@@ -59,18 +62,22 @@ func (s *Service) PlanMisread(ctx context.Context, request Misread) (*planning.B
 	if items == nil {
 		items = slices.Collect(maps.Keys(misread))
 	}
+	items, err = s.withMisreadParts(items, misread)
+	if err != nil {
+		return nil, err
+	}
 	lines, linesErr := s.core.Stock.Items(book.WithID(items...))
 	sales, err := s.core.Lineage.Trades(book.Sales)
 	if err := cmp.Or(linesErr, err); err != nil {
 		return nil, err
 	}
 	slices.SortFunc(lines, stock.ByNumber)
-	x := &misreadPlan{Service: s, sales: sales}
+	x := &misreadPlan{Service: s, sales: sales, propose: propose}
 	for _, l := range lines {
 		found := misread[l.ID]
 		switch {
 		case request.Right:
-			x.keep(l, found, true)
+			x.confirm(l, found)
 		case request.Items == nil && slices.ContainsFunc(found, func(m recheck.Misreading) bool { return m.Unsure }):
 			x.warn(OriginUnsure, l, found, "You may have given that country yourself, so it was not changed; check this item by itself.")
 			x.unsure = append(x.unsure, l.Label)
@@ -85,44 +92,65 @@ func (s *Service) PlanMisread(ctx context.Context, request Misread) (*planning.B
 	return x.batch(request.Right)
 }
 
+// withMisreadParts adds the misread items that are set in some pieces, since the wrong country is on their records.
+func (s *Service) withMisreadParts(items []ledger.ItemID, misread map[ledger.ItemID][]recheck.Misreading) ([]ledger.ItemID, error) {
+	items = slices.Clone(items)
+	for at := 0; at < len(items); at++ {
+		piece, err := s.core.Stock.Item(items[at])
+		if err != nil {
+			return nil, err
+		}
+		for _, part := range piece.SetItems() {
+			if misread[part] != nil && !slices.Contains(items, part) {
+				items = append(items, part)
+			}
+		}
+	}
+	return items, nil
+}
+
 type misreadPlan struct {
 	*Service
-	sales []book.Trade
-	fixed []*record
+	propose Proposer
+	sales   []book.Trade
+	fixed   []*record
 
-	plans                 []*planning.Plan
-	notes                 []book.Note
-	warnings              []business.Warning
-	amended, kept, unsure []string // labels
-	waiting               []business.Warning
-	listed                []string // the names of corrected countries that built-in rules list
-	left                  int
+	plans                                []*planning.Plan
+	notes                                []book.Note
+	warnings                             []business.Warning
+	amended, proposed, confirmed, unsure []string // labels
+	waiting                              []business.Warning
+	listed                               []string // the names of corrected countries that built-in rules list
+	left                                 int
 }
 
 func (x *misreadPlan) correct(ctx context.Context, l *stock.Item, found []recheck.Misreading) error {
-	obstacle, err := x.obstacle(ctx, l, found)
-	var plans []*planning.Plan
-	if err == nil && obstacle == "" {
-		plans, err = x.amend(ctx, l, found)
+	l = l.WithGoods()
+	right := rightOrigins(l, found)
+	if len(right) == 0 && l.HasSetItems() { // the items that are set in it are corrected by themselves
+		return nil
 	}
-	switch {
-	case err != nil:
+	isSold, err := x.propose(l.ID, right)
+	var plans []*planning.Plan
+	if err == nil && !isSold {
+		plans, err = x.amend(ctx, l, right)
+	}
+	switch code := fault.CodeOf(err); {
+	case err != nil && (code == "" || code == planning.GoodsNotChecked || records.IsUnavailable(err)):
 		return err
-	case obstacle != "":
-		x.warn(OriginWaits, l, found, "Its record cannot be corrected yet, so it stays listed: "+obstacle+", then correct it again.")
+	case err != nil:
+		x.warn(OriginWaits, l, found, "Its record cannot be corrected yet, so it stays listed: "+err.Error()+".")
 		if l.State == stock.Sent {
 			x.warnings[len(x.warnings)-1].Values = map[string]string{"variant": "offer", "item": l.Label}
 		}
 		x.waiting = append(x.waiting, x.warnings[len(x.warnings)-1])
-	case plans == nil:
-		x.keep(l, found, false)
-		x.warn(KeptInBook, l, found, "Its record cannot be changed, so your book keeps the correction, and your papers give it.")
+	case isSold:
+		x.proposed = append(x.proposed, l.Label)
+		x.warn(OriginAmended, l, found, "It is sold, so its buyer gets the correction as a proposal.")
 	default:
 		x.plans = append(x.plans, plans...)
 		x.amended = append(x.amended, l.Label)
 		x.warn(OriginAmended, l, found, "Its record can be corrected.")
-	}
-	if obstacle == "" {
 		x.noteListed(found)
 	}
 	if (l.State == stock.Sent || l.State == stock.Out) && l.With != (ledger.PartyID{}) {
@@ -131,26 +159,11 @@ func (x *misreadPlan) correct(ctx context.Context, l *stock.Item, found []rechec
 		})
 	}
 	for _, sale := range x.sales {
-		if sale.Item == l.ID && sale.TakenBack.IsZero() {
+		if sale.Item == l.ID && sale.TakenBack.IsZero() && !sale.WithMember() { // a member gets the proposal
 			x.warnings = append(x.warnings, x.tellBuyer(sale, l.Label, ""))
 		}
 	}
 	return nil
-}
-
-// obstacle says how to remove a passing obstacle, if nothing else prevents the amendment.
-func (x *misreadPlan) obstacle(ctx context.Context, l *stock.Item, found []recheck.Misreading) (text string, _ error) {
-	switch {
-	case slices.ContainsFunc(found, func(m recheck.Misreading) bool { return !x.core.Unrecorded.IsAmendable(l.Raw().Copy, m.Change) }):
-		return "", nil
-	case l.State == stock.Sent:
-		text = "withdraw your offer to " + x.core.PartyName(l.With)
-	case l.State == stock.InStock && records.Blocked(l.Raw().View, records.Altering) != "":
-		text = "wait until its hold or dispute has ended"
-	default:
-		return "", nil
-	}
-	return text, nil
 }
 
 // noteListed notes the countries that a correction takes off, and that screening will still see.
@@ -167,38 +180,45 @@ func (x *misreadPlan) noteListed(found []recheck.Misreading) {
 	}
 }
 
-// amend returns nil if the ledger does not let the business change the item.
-func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, found []recheck.Misreading) ([]*planning.Plan, error) {
+// rightOrigins returns the values that take the misread countries off an item's own record.
+func rightOrigins(l *stock.Item, found []recheck.Misreading) typedgoods.Values {
+	right := typedgoods.Values{}
+	for _, m := range found {
+		for _, n := range unrecorded.LinesWith(l.Raw().Goods, m.Change) {
+			name := "origin"
+			if n > 0 {
+				name = typedgoods.LinePrefix(n) + name
+			}
+			right[name] = strings.ReplaceAll(m.Now, " ", "/")
+		}
+	}
+	return right
+}
+
+// amend returns an error with a code if the ledger does not let the business change the item now.
+func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, right typedgoods.Values) ([]*planning.Plan, error) {
+	if len(right) == 0 {
+		return nil, fault.New(NotFixable, "", "it is a mix of several origins; fix it by itself, and give the origin of each share")
+	}
 	r, err := x.readRecord(ctx, stock.Target{Item: l.ID})
 	if err != nil {
 		return nil, err
 	}
 	if r.sharesPieceWith(x.fixed) {
-		return nil, nil
-	}
-	fix := Fix{Values: typedgoods.Values{}}
-	for _, m := range found {
-		numbers := unrecorded.LinesWith(r.goods, m.Change)
-		if numbers == nil { // it is in an item that is set in this one
-			return nil, nil
-		}
-		for _, n := range numbers {
-			name := "origin"
-			if n > 0 {
-				name = typedgoods.LinePrefix(n) + name
-			}
-			fix.Values[name] = strings.ReplaceAll(m.Now, " ", "/")
-		}
+		return nil, errSamePiece
 	}
 	lot, err := x.LotOf(l.ID)
 	if err != nil {
 		return nil, err
 	}
-	plans, err := x.revise(ctx, r, fix, lot)
-	refusal, _ := errors.AsType[*fault.Error](err)
-	if slices.ContainsFunc(plans, func(p *planning.Plan) bool { return p.Obstacle != nil }) ||
-		refusal != nil && refusal.Code != planning.GoodsNotChecked && !records.IsUnavailable(err) {
-		return nil, nil
+	plans, err := x.revise(ctx, r, Fix{Values: right}, lot)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range plans {
+		if p.Obstacle != nil {
+			return nil, fault.New(NotFixable, "", "%v", p.Obstacle)
+		}
 	}
 	x.fixed = append(x.fixed, r)
 	for _, p := range plans { // the rest only repeats that the origin is misread
@@ -207,17 +227,16 @@ func (x *misreadPlan) amend(ctx context.Context, l *stock.Item, found []recheck.
 		})
 		p.Concerns = slices.DeleteFunc(p.Concerns, func(c stock.ItemConcern) bool { return c.Code == summary.OriginMisread })
 	}
-	return plans, err
+	return plans, nil
 }
 
-func (x *misreadPlan) keep(l *stock.Item, found []recheck.Misreading, isRight bool) {
+// confirm has the book note that the recorded origins are true.
+func (x *misreadPlan) confirm(l *stock.Item, found []recheck.Misreading) {
 	for _, m := range found {
-		if isRight {
-			m.Now = m.Was
-		}
+		m.Now = m.Was
 		x.notes = append(x.notes, book.Correction{Change: m.Change, Size: x.core.Synced()}.Note(l.ID))
 	}
-	x.kept = append(x.kept, l.Label)
+	x.confirmed = append(x.confirmed, l.Label)
 }
 
 func (x *misreadPlan) warn(code fault.Code, l *stock.Item, found []recheck.Misreading, outcome string) {
@@ -237,7 +256,7 @@ func (x *misreadPlan) warn(code fault.Code, l *stock.Item, found []recheck.Misre
 
 func (x *misreadPlan) batch(isRight bool) (*planning.Batch, error) {
 	some := func(labels []string) string { return words.Some(labels, labelsMax, "and") }
-	count := len(x.amended) + len(x.kept)
+	count := len(x.amended) + len(x.proposed) + len(x.confirmed)
 	switch {
 	case count == 0 && x.waiting != nil:
 		first, more := x.waiting[0], ""
@@ -256,16 +275,13 @@ func (x *misreadPlan) batch(isRight bool) (*planning.Batch, error) {
 	b.Warnings = append(x.warnings, b.Warnings...)
 	b.Action = planning.NotesAction(x.notes...)
 	if isRight {
-		b.Action.Question = "Keep the recorded origin of " + some(x.kept) + "?"
-		b.Action.Text = "The origin of " + some(x.kept) + " stays as it is recorded."
+		b.Action.Question = "Keep the recorded origin of " + some(x.confirmed) + "?"
+		b.Action.Text = "The origin of " + some(x.confirmed) + " stays as it is recorded."
 		return b, err
 	}
 	if x.plans != nil {
 		b.Warnings = append(b.Warnings, planning.ForGood)
 		b.Action.Text = "Corrected the origin of " + some(x.amended) + "."
-	}
-	if x.kept != nil {
-		b.Action.Text = words.Join(" ", b.Action.Text, "Your book keeps the correction of "+some(x.kept)+".")
 	}
 	if x.listed != nil {
 		text := "The history keeps " + telling.List(x.listed, "and") + ", which sanctions rules list; no correction removes that. " +

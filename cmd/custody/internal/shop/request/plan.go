@@ -30,7 +30,7 @@ func (r Request) plan(ctx context.Context, s *shop.Service) (*planning.Batch, er
 	case registry.Fix: // it finds the other items of the lot itself
 		return s.Proposals.PlanFix(ctx, r.goods[0], what)
 	case registry.Misread:
-		return s.Registry.PlanMisread(ctx, what)
+		return s.Proposals.PlanMisread(ctx, what)
 	case KeptCorrections:
 		return s.Proposals.PlanKept(ctx)
 	case AdoptProposal:

@@ -71,8 +71,7 @@ type ScreenedItem struct {
 	Offered string `json:"offered,omitempty"`
 	*screen.Report
 
-	position    int  // among the chosen items, omitted ones included
-	isCorrected bool // the book has another karat or weight than the screened record
+	position int // among the chosen items, omitted ones included
 }
 
 // IfLoose returns the caveat on the verdict of a piece whose stones would have a worse one by themselves.
@@ -105,7 +104,7 @@ func (i ScreenedItem) origin(what func(screen.ReportComponent) string) (origins 
 		if c.Unknown || c.OfAlloy {
 			origin = ": origin " + c.OriginText()
 		}
-		if i.Offered != "" || i.isCorrected { // What has the recorded weight of the whole item
+		if i.Offered != "" { // What has the recorded weight of the whole item
 			origins = words.AppendOnce(origins, c.Material+origin)
 		} else {
 			origins = append(origins, what(c)+origin)

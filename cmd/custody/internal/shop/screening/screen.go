@@ -120,7 +120,6 @@ func (s *Service) ScreenLines(ctx context.Context, with *Screener, lines []*stoc
 	for i, l := range lines {
 		items[i].Label = s.core.RowLabel(l.Raw())
 		items[i].position = i
-		items[i].isCorrected = len(l.Figures) > 0
 		at[l.ID] = i
 		for _, o := range l.Raw().View.GetOpenOffers() {
 			if s.core.IsMe(o.To) && o.Part.GetMicrograms() > 0 {

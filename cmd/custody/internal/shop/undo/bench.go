@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -90,11 +91,7 @@ func (r *planner) reverseWork(ctx context.Context, l *Line) error {
 		return restatement.Obstacle
 	}
 
-	// The book keeps any weights that the record cannot take.
 	notes := []book.Note{done}
-	for _, f := range weights {
-		notes = append(notes, book.Correction{Change: f.Change, Line: f.Line, Size: r.core.Synced()}.Note(f.Item))
-	}
 	l.will(text, rework)
 	if rework == nil {
 		l.notes = notes
@@ -126,8 +123,8 @@ func (l *Line) describeReversal(w book.Work, reworks, restoresWeight bool) strin
 }
 
 // restateWeights plans the restatement of the first item that has some of the weights. It adds the caveats of all items
-// to the line, because the person agrees to all rounds at once. It returns nil if there are no weights, or if only the
-// book can keep them.
+// to the line, because the person agrees to all rounds at once. It returns nil if the records have
+// those weights already. If a record cannot take its weight, the error says what must happen first.
 func (r *planner) restateWeights(ctx context.Context, l *Line, weights []book.Figure) (first *planning.Plan, _ error) {
 	var caveats []string
 	for len(weights) > 0 {
@@ -143,10 +140,10 @@ func (r *planner) restateWeights(ctx context.Context, l *Line, weights []book.Fi
 		weights = others
 
 		b, mark, err := earlier.Plan(ctx, r.registry)
-		if code := fault.CodeOf(err); code == registry.NotFixable || code == registry.NothingToFix || code == fault.Invalid {
-			caveats = append(caveats, "Only your private book gets the earlier weight back: "+err.Error()+". "+
-				"Your papers give that weight as your own statement; links and QR codes still show the record.")
-			break
+		if code := fault.CodeOf(err); code == registry.NothingToFix {
+			continue
+		} else if code == registry.NotFixable || code == fault.Invalid {
+			return nil, fault.New(NoReversal, "", "its record cannot get the earlier weight back: %v", err)
 		}
 		if err != nil {
 			return nil, err
@@ -159,6 +156,9 @@ func (r *planner) restateWeights(ctx context.Context, l *Line, weights []book.Fi
 			}
 		}
 		caveats = words.AppendOnce(caveats, mark)
+		if mark != "" || slices.ContainsFunc(b.Warnings, func(w business.Warning) bool { return w.Code == registry.LastingWarning }) {
+			caveats = words.AppendOnce(caveats, "To avoid that, do not undo this, and leave the record as it is. You can still change the size in your book.")
+		}
 	}
 	l.Caveat = words.Join(" ", l.Caveat, words.Join(" ", caveats...))
 	return first, nil

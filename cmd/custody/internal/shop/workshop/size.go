@@ -8,7 +8,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
@@ -46,12 +45,9 @@ func (s *Service) PlanSizing(ctx context.Context, t stock.Target, r Sizing) (*pl
 	}
 	before := len(j.steps)
 	was := j.accountedWeight(piece)
-	var kept int64 // by the book, after an undone sizing
-	for _, f := range j.plan.Goods.Figures {
-		kept += unrecorded.Gain(f.Change)
-	}
-	if was > 0 {
-		was = uint64(int64(was) + kept)
+	if r.Mass != nil && slices.ContainsFunc(j.plan.Goods.Figures, func(f book.Figure) bool { return f.Field == summary.FieldWeight }) {
+		return nil, fault.New(fault.Invalid, "mass", "your book says that the recorded weight of %s is wrong; "+
+			"fix its record first, or give the metal taken off or added", piece.name())
 	}
 	basis := weighed
 	if now := r.Mass.GetMicrograms(); len(r.Picks) == 1 && r.Picks[0].Take == nil && len(r.Add) == 0 && 0 < was && was < now {
@@ -78,11 +74,7 @@ func (s *Service) PlanSizing(ctx context.Context, t stock.Target, r Sizing) (*pl
 		err = j.weighFirstTime(piece, r.Mass, in.text != "")
 		j.work.Weighed = true
 	} else if r.Mass != nil && in.text == "" { // stretched
-		onRecord := r.Mass
-		if kept != 0 {
-			onRecord = &custodyv1.Mass{Micrograms: uint64(int64(r.Mass.Micrograms) - kept), Basis: calculated}
-		}
-		j.record(&custodyv1.Reweigh{Item: piece.ref, Mass: onRecord})
+		j.record(&custodyv1.Reweigh{Item: piece.ref, Mass: r.Mass})
 		j.work.Weighed = true
 	}
 	if err != nil {

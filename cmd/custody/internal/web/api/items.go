@@ -83,11 +83,6 @@ func (c *call) newItem(l *stock.Item, watch stock.Watch) Item {
 		OriginNotes: mapped(l.OriginNotes(), newOriginNote), Opinions: telling.Opinions(s.Summary),
 		Listed: watch.Summary(l.Summary), Status: private(c, l.Status()), Price: private(c, l.Price.String()),
 	}
-	if s.LacksRecordedPart {
-		for i := range item.Concerns {
-			item.Concerns[i].Part = 0 // the number would point to the wrong part
-		}
-	}
 	_ = json.Unmarshal([]byte(private(c, l.Details)), &item.Details) // most items have none
 	return item
 }
