@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -124,6 +125,9 @@ func (r *record) endsWithLossBy(party ledger.PartyID) bool {
 	for _, entry := range slices.Backward(r.Record().History) {
 		switch body := entry.Event.Body.(type) {
 		case *custodyv1.Transform:
+			if onlySetsIt := body.Filings == nil && wire.ItemID(body.Inputs[0].Item) != r.Item; onlySetsIt {
+				continue
+			}
 			return body.LineLoss != nil && entry.Event.Party == party
 		case *custodyv1.Amend, *custodyv1.Reweigh, *custodyv1.Specify, *custodyv1.Downgrade, *custodyv1.Correct:
 			return false

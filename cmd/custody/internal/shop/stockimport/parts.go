@@ -49,6 +49,11 @@ type comparison struct {
 
 func compareParts(row *readout.Row, goods *custodyv1.ItemRegister, k *known) *comparison {
 	listed, l := row.Register, k.lot
+	if goods.Form == custodyv1.Form_FORM_PART && len(listed.Bill) == 1 { // a mounting that was registered as metal
+		listed = &custodyv1.ItemRegister{}
+		typedgoods.SetLine(listed, row.Register.Bill[0])
+		listed.Count = row.Register.Count
+	}
 	c := &comparison{
 		row: row, was: typedgoods.ValuesOf(goods), now: typedgoods.ValuesOf(listed),
 		reworded: l.isReworded(row), withdrawable: l.withdrawable(row, goods), fix: typedgoods.Values{}, setLines: len(k.setLines),

@@ -12,9 +12,9 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Component is a line of a piece's bill, or an item that is set in it.
+// Component is a line of a piece's bill, an item that is set in it, or a line of metal in a mounting that is set in it.
 type Component struct {
-	Key  string // names it in a request: the line's number, or the item's id
+	Key  string // names it in a request: the line's number, the item's id, or both with a colon between
 	Name string
 
 	line uint32
@@ -33,9 +33,18 @@ func (s *Service) Components(piece *records.Record, fits func(custodyv1.Material
 		}
 	}
 	for _, part := range piece.Parts {
-		if m := part.View.GetMatter(); fits(m.GetMaterial()) {
-			name := part.Stone + " (" + s.core.ItemName(part.ID) + ")"
-			all = append(all, Component{Key: part.ID.String(), Name: name, item: part.ID, mass: m.GetMicrograms()})
+		m, label := part.View.GetMatter(), s.core.ItemName(part.ID)
+		if fits(m.GetMaterial()) {
+			all = append(all, Component{Key: part.ID.String(), Name: part.Stone + " (" + label + ")", item: part.ID, mass: m.GetMicrograms()})
+			continue
+		}
+		for i, line := range m.GetBill() {
+			if line.Material == metal && fits(metal) {
+				all = append(all, Component{
+					Key: fmt.Sprint(part.ID, ":", i+1), Name: format.Name(line) + " (" + label + ")",
+					item: part.ID, line: uint32(i + 1), mass: line.Mass.GetMicrograms(),
+				})
+			}
 		}
 	}
 	return all
@@ -61,6 +70,8 @@ func (j *job) component(field, key string, fits func(custodyv1.Material) bool) (
 		name := c.Key
 		if c.line == 0 {
 			name = j.core.ItemName(c.item)
+		} else if c.item != (ledger.ItemID{}) {
+			name = fmt.Sprint(j.core.ItemName(c.item), ":", c.line)
 		}
 		if key == "" || key == c.Key || strings.EqualFold(key, name) {
 			found = append(found, c)

@@ -157,17 +157,22 @@ func (j *job) loseMetal(ctx context.Context, piece *goods, r Sizing, lost uint64
 	}
 	j.notes = append(j.notes, "You sign that only metal was taken off, and that every stone is there.")
 	j.work.Lost = book.Figure{Item: c.item, Change: summary.Change{Field: summary.FieldWeight, Was: fmt.Sprint(whole - lost), Now: fmt.Sprint(whole)}}
-	if c.line != 0 {
-		removed, err := j.removedLines(piece)
-		if err != nil {
-			return err
-		}
-		j.work.Lost.Line, j.work.Lost.Of = removed.Stable(c.line), summary.MaterialOf(telling.MatterOf(piece.Bill[c.line-1]))
-		j.rework(piece, &custodyv1.Transform{LineLoss: &custodyv1.LineLoss{BillLine: c.line, Micrograms: lost}})
-		return nil
+	if c.item == (ledger.ItemID{}) {
+		return j.loseFromLine(piece, c.line, lost)
 	}
 	mounting, err := j.child(ctx, c.item)
 	if err != nil {
+		return err
+	}
+	if c.line != 0 {
+		// The rules take metal off a line only while its piece is not set in another. So the mounting comes out and goes
+		// back in, within the same group of events.
+		if len(piece.Children)+len(piece.Bill) == 1 {
+			return fault.New(fault.Invalid, "", "%s consists only of %s; take it apart, and size that piece", piece.name(), mounting.name())
+		}
+		j.rework(piece, &custodyv1.Transform{Removed: []*custodyv1.ItemRef{mounting.ref}})
+		err := j.loseFromLine(mounting, c.line, lost)
+		j.rework(piece, &custodyv1.Transform{Inputs: []*custodyv1.ItemRef{mounting.ref}})
 		return err
 	}
 	j.work.Lost.Of = summary.MaterialOf(telling.MatterOf(mounting.line.Raw().Goods))
@@ -178,4 +183,11 @@ func (j *job) loseMetal(ctx context.Context, piece *goods, r Sizing, lost uint64
 	}
 	j.rework(piece, body)
 	return nil
+}
+
+func (j *job) loseFromLine(piece *goods, line uint32, lost uint64) error {
+	removed, err := j.removedLines(piece)
+	j.work.Lost.Line, j.work.Lost.Of = removed.Stable(line), summary.MaterialOf(telling.MatterOf(piece.Bill[line-1]))
+	j.rework(piece, &custodyv1.Transform{LineLoss: &custodyv1.LineLoss{BillLine: line, Micrograms: lost}})
+	return err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/internal/table"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/terms"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -77,10 +78,18 @@ func (b registrar) requireAssay() {
 	}
 }
 
+var mountingName = lazyregexp.New(`(?i)\bmountings?\b`)
+
+// isNumberedMounting reports whether the row is a mounting that is registered as a piece. Only a piece can get the metal
+// of a sizing back without a warning. A row without a stock number is recognized by its form, which therefore stays.
+func (b registrar) isNumberedMounting() bool {
+	return b.Form == terms.Component && b.Stock != "" && !b.IsExported() && slices.ContainsFunc(b.Names(), mountingName.MatchString)
+}
+
 // isMetal reports whether the row can be registered as metal, which needs its weight and fineness.
 func (b registrar) isMetal() bool {
 	isMoreThanMetal := b.Form == terms.Finished || len(b.Metals) != 1 || len(b.Stones) > 0 || b.Incomplete
-	if isMoreThanMetal {
+	if isMoreThanMetal || b.isNumberedMounting() {
 		return false
 	}
 	m := b.Metals[0]
