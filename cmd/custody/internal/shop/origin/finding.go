@@ -94,11 +94,7 @@ func (s *Documents) checkFinding(ctx context.Context, p *planning.Plan, body *cu
 		p.Note(telling.Capital(found) + ".")
 		return nil
 	}
-	otherSource := effect.Concerns.Has(summary.OriginFound) || len(effect.Widens) > 0
-	// Scripts stop only where a document differs from something that was registered.
-	stops := otherSource || effect.Concerns.Has(summary.NatureFound) ||
-		effect.Concerns.Has(summary.TreatmentFound) && len(effect.Record.Treatments) > 0
-	p.Warn(business.Warning{Code: ContraryFinding, Routine: !stops, Message: "This contradicts the record: " + found +
+	p.Warn(business.Warning{Code: ContraryFinding, Routine: true, Message: "This contradicts the record: " + found +
 		". The finding stays with the goods for good, and every later owner sees it."})
 	return nil
 }
