@@ -118,7 +118,8 @@ func (l *life) start(node *localnet.Node) {
 	l.must(node.Start())
 }
 
-// stop demands that a node ends on SIGTERM. A node that was about to end by itself may give its own exit status.
+// stop demands that a node ends on SIGTERM. A node that was about to end by itself, or whose disk is full, may give its
+// own exit status.
 func (l *life) stop(node *localnet.Node) {
 	if !node.Running() {
 		return
@@ -126,7 +127,8 @@ func (l *life) stop(node *localnet.Node) {
 	l.disturb(node)
 	err := node.Stop(l.ctx)
 	l.machines[node].isStopped = true
-	if err != nil && (!l.isStorm && !l.mayLose || strings.Contains(err.Error(), "did not end")) {
+	mayFail := l.isStorm || l.mayLose || l.machines[node].isFull
+	if err != nil && (!mayFail || strings.Contains(err.Error(), "did not end")) {
 		l.violate(repairWorks, "%v", err)
 	}
 }
