@@ -16,17 +16,16 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
-// sizedOnRules4 continues the shop on its own that release 0.4.0 began on rules version 4, with a made-up ring R-1 that was sized.
-func sizedOnRules4(t *testing.T, home string) *loneComputer {
+// storedShop continues the shop on its own that a release wrote. The folder of its backups is missing, like a drive
+// that is not plugged in.
+func storedShop(t *testing.T, home, commit, archive string) *loneComputer {
 	released := t.TempDir()
-	releasedtest.Unpack(t, "350d5ede", releasedtest.Ledger, released)
+	releasedtest.Unpack(t, commit, archive, released)
 	sure(0, os.Rename(filepath.Join(released, "alone", "profiles"), filepath.Join(home, "profiles")))
 	c := &loneComputer{t, home}
 	c.write("passphrase", sure(os.ReadFile(filepath.Join(released, "passphrase"))))
 	t.Cleanup(func() { stopOwnNodes(home) })
-	c.run("start", "--today", time.Now().Format(time.DateOnly))
-	c.run("register", "--stock=R-1", "--name=Band", "--is=form=piece mass=8g", "--bill=gold 14k 8g", "--acquired=produced", "--yes")
-	c.run("transform", "size", "R-1", "--less=0.2g", "--yes")
+	c.run("start", "--today", time.Now().Format(time.DateOnly)) // the archive grows old
 	return c
 }
 
@@ -41,32 +40,46 @@ func TestShopStartsOnlyOnTheNewestRules(t *testing.T) {
 	c.fails(fault.Invalid, "start", "--name=Corner Shop", "--country=US", "--rules=4")
 }
 
-func TestMovingUpNeedsItsOwnConfirmation(t *testing.T) {
+func TestStoredShopsMoveUpAtTheirFirstWrite(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	d := newDesktop(t, "CUSTODY_PASSPHRASE_FILE=passphrase")
-	c := sizedOnRules4(t, d.dir)
-	const fix = "custody correct R-1 --set '1.material=platinum 950'"
+	for _, stored := range []struct {
+		commit, archive, stock string
+		rules                  uint32
+	}{
+		{"350d5ede", releasedtest.Ledger, "A-3", ledger.RulesVersion4},
+		{"db0827aa", releasedtest.Ledger, "D-1", ledger.RulesVersion4},
+		{"4746d3ee", releasedtest.Ledger, "D-2", ledger.RulesVersion5},
+		{"10cfb50d", releasedtest.Kept, "A-3", ledger.RulesVersion4},
+	} {
+		t.Run(stored.commit, func(t *testing.T) {
+			c := storedShop(t, t.TempDir(), stored.commit, stored.archive)
+			c.run("list")
+			c.run("inbox")
+			c.run("sell", stored.stock, "--dry-run")
+			c.wantRules(stored.rules)
 
-	d.start(fix + " --yes").ends(1)
-	d.start(fix).ends(1, "Move up now => n")
-	c.wantRules(ledger.RulesVersion4)
-
-	d.types(fix, `Move up now.*\] => y`, `Fix R-1.*\] => y`)
-	wantText(t, c.run("correct", "R-1", "--values"), "1.material=platinum 950")
+			c.run("sell", stored.stock, "--price=900USD")
+			c.wantRules(ledger.RulesVersionNewest)
+			wantText(t, c.run("show", stored.stock, "-o", "json"), `"state": "gone"`)
+			backups := sure(filepath.Glob(c.path("backups/*.custody-backup")))
+			if stored.rules < ledger.RulesVersionNewest && len(backups) == 0 {
+				t.Error("the default folder has no backup from before the move")
+			}
+		})
+	}
 }
 
-func TestMovingUpOnThePage(t *testing.T) {
+func TestStoredShopMovesUpOnThePage(t *testing.T) {
 	t.Parallel()
 	shop := newClickedComputer(t, browsertest.New(t))
-	c := sizedOnRules4(t, shop.home)
+	c := storedShop(t, shop.home, "350d5ede", releasedtest.Ledger)
 	shop.env = append(shop.env, "CUSTODY_PASSPHRASE_FILE=passphrase")
 	shop.doubleClick()
 
-	shop.Click("Stock", "Band", "Fix a mistake")
-	shop.Click("Move up to newer rules, so that I can fix every value")
+	shop.Click("Stock", "A-3", "Sell")
 	c.wantRules(ledger.RulesVersion4)
-	shop.Click("Yes")
-	shop.comesTo("You can now fix every value")
-	c.run("correct", "R-1", "--set=1.material=platinum 950", "--yes")
+	shop.Click("Continue", "Yes")
+	shop.comesTo("Sold A-3")
+	c.wantRules(ledger.RulesVersionNewest)
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
@@ -89,40 +88,33 @@ func TestBenchWorkOnThePage(t *testing.T) {
 func TestLossAtASetter(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	// The oldest rules cannot say which metal was lost.
-	for _, version := range []uint32{1, ledger.RulesVersionNewest} {
-		shop := newPageDealer(t, pageLedgerOn(t, 1, version), 0, "Corner Shop")
-		refused := func(line string, want ...string) {
-			t.Helper()
-			out, err := shop.command(append(strings.Fields(line), "--passphrase-file=passphrase")...).CombinedOutput()
-			if wantText(t, string(out), want...); err == nil {
-				t.Errorf("%s was recorded", line)
-			}
+	shop := newPageDealer(t, pageLedger(t, 1), 0, "Corner Shop")
+	refused := func(line string, want ...string) {
+		t.Helper()
+		out, err := shop.command(append(strings.Fields(line), "--passphrase-file=passphrase")...).CombinedOutput()
+		if wantText(t, string(out), want...); err == nil {
+			t.Errorf("%s was recorded", line)
 		}
-		shop.registers("D-1", "--carat 1 --nature natural --origin BW")
-		shop.types("register", "--stock=M-1", "--is=gold 18k 4g origin=recycled", "--acquired=stock-before-joining")
-		shop.types("register", "--stock=B-1", "--is=form=piece", "--bill=gold 14k 3g", "--bill=platinum 950 1g", "--acquired=stock-before-joining")
-		for _, stock := range []string{"D-1", "M-1", "B-1"} {
-			shop.says("release %s --to Setter --country BE --reason service --yes --until %s", stock, time.Now().AddDate(0, 0, 7).Format(time.DateOnly))
-		}
-		wantText(t, shop.says("inbox"), "with Setter in Belgium until")
-
-		refused("take-in D-1 --mass 0.95ct --yes", "chipped, recut, heated or exchanged")
-		refused("take-in D-1 --set-with M-1 --mass 4.3g --yes", "A gain is no loss")
-		refused("take-in D-1 --set-with M-1 --mass 3.7g --yes", "over 10 %")
-		refused("take-in D-1 --set-with M-1 --mass 4.1g", "0.100 g lighter")
-		wantText(t, shop.says("take-in D-1 --set-with M-1 --mass 4.1g --stock R-1 --yes"), "lost 0.100 g")
-		wantText(t, shop.says("lineage R-1"), "piece, 4.1 g", "1 ct", "mined in BW", "3.9 g", "gold recycled")
-
-		refused("take-in B-1 --mass 3.9g --yes", "Say which metal", "2 for platinum")
-		if version < ledger.RulesVersion3 {
-			refused("take-in B-1 --mass 3.9g --lost-of 1 --yes", "rules version 3")
-			continue
-		}
-		wantText(t, shop.says("take-in B-1 --mass 3.9g --lost-of 1 --yes"), "now weighs 3.900 g")
-		wantText(t, shop.says("list"), "gold 2.90 g")
-		wantText(t, shop.says("history B-1"), "loss of 0.1 g")
-		shop.says("reconcile")
-		shop.says("declare B-1 R-1 --out declared")
 	}
+	shop.registers("D-1", "--carat 1 --nature natural --origin BW")
+	shop.types("register", "--stock=M-1", "--is=gold 18k 4g origin=recycled", "--acquired=stock-before-joining")
+	shop.types("register", "--stock=B-1", "--is=form=piece", "--bill=gold 14k 3g", "--bill=platinum 950 1g", "--acquired=stock-before-joining")
+	for _, stock := range []string{"D-1", "M-1", "B-1"} {
+		shop.says("release %s --to Setter --country BE --reason service --yes --until %s", stock, time.Now().AddDate(0, 0, 7).Format(time.DateOnly))
+	}
+	wantText(t, shop.says("inbox"), "with Setter in Belgium until")
+
+	refused("take-in D-1 --mass 0.95ct --yes", "chipped, recut, heated or exchanged")
+	refused("take-in D-1 --set-with M-1 --mass 4.3g --yes", "A gain is no loss")
+	refused("take-in D-1 --set-with M-1 --mass 3.7g --yes", "over 10 %")
+	refused("take-in D-1 --set-with M-1 --mass 4.1g", "0.100 g lighter")
+	wantText(t, shop.says("take-in D-1 --set-with M-1 --mass 4.1g --stock R-1 --yes"), "lost 0.100 g")
+	wantText(t, shop.says("lineage R-1"), "piece, 4.1 g", "1 ct", "mined in BW", "3.9 g", "gold recycled")
+
+	refused("take-in B-1 --mass 3.9g --yes", "Say which metal", "2 for platinum")
+	wantText(t, shop.says("take-in B-1 --mass 3.9g --lost-of 1 --yes"), "now weighs 3.900 g")
+	wantText(t, shop.says("list"), "gold 2.90 g")
+	wantText(t, shop.says("history B-1"), "loss of 0.1 g")
+	shop.says("reconcile")
+	shop.says("declare B-1 R-1 --out declared")
 }

@@ -39,8 +39,8 @@ func (d *slipDay) undoesTheSizing() {
 }
 
 func (d *slipDay) hasTheEarlierWeight() {
-	d.historyHas("S-1", 2)
-	wantText(d.t, d.shop.says("show S-1"), "5.00 g (recorded: 4.75 g)")
+	d.historyHas("S-1", 3)
+	d.papersSay("S-1", "5.00 g", "4.75 g")
 	d.shop.isRefused("no bench task", "undo --bench S-1 --yes")
 }
 
@@ -60,9 +60,9 @@ func (d *slipDay) lowersTheKarat() {
 }
 
 func (d *slipDay) hasTheLowerKarat() {
-	d.historyHas("S-1", 3)
+	d.historyHas("S-1", 6)
 	d.Open(d.shop.Address + "item/" + d.shop.id("S-1"))
-	d.Shows("14K (recorded: 18K)")
+	d.Shows("14K")
 	d.Inspect("item-corrected")
 }
 

@@ -84,7 +84,7 @@ func TestCorrectionsSurviveMerges(t *testing.T) {
 	}
 	first.types("take-in", "--is=gold 18k 4g", "--stock=M", "--cost=900USD")
 	first.types("sell", "M", "--price=7300USD", "--paid=card 300", "--yes")
-	wantText(t, first.types("pay", "M", "cash", "73000"), "only 7000 USD is open", "Noted 73000 USD")
+	wantText(t, first.types("pay", "M", "cash", "73000", "--accept=payment-mismatch"), "only 7000 USD is open", "Noted 73000 USD")
 	merge()
 	refusal, _ := first.command("pay", "M", "--undo").CombinedOutput()
 	wantText(t, string(refusal), "several payments fit")

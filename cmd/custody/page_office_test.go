@@ -384,7 +384,7 @@ func (d *officeDay) lookAround() {
 	d.Shows("Read the list of members", "dishonest operator")
 	d.see("health", "Health")
 	d.Shows("Nodes: in order", "All 2 nodes answer", "Finality: in order")
-	d.wantSaid(d.second, "health", "Nodes: in order", "Backups: not set up")
+	d.wantSaid(d.second, "health", "Nodes: in order", "Backups: in order")
 	d.see("phone", "Phone")
 	d.see("lock", "Lock the key")
 	d.Open(d.second.Address + "do/rules")
@@ -420,7 +420,7 @@ func TestOfficePageOfAReaderSignsNothing(t *testing.T) {
 
 	party := north.author.Party().String()
 	for path, want := range map[string]string{
-		"": "Nothing.", "members": party, "requests": "Nobody is waiting", "votes": "No proposal", "cases": "Stolen goods",
+		"": "Start something", "members": party, "requests": "Nobody is waiting", "votes": "No proposal", "cases": "Stolen goods",
 		"signatures": "Only a governance key", "reads": "Only a governance key", "health": "Nodes: in order",
 	} {
 		status, page := pageGet(reader.Address + path)

@@ -65,7 +65,7 @@ func TestProposalsOnThePage(t *testing.T) {
 		buyer.types("bought", number, "--supplier=Example Gems")
 		wantText(t, buyer.types("answer", "Example Gems", number, "--countries=BW", "--by-phone"), "--amend")
 	}
-	wantText(t, buyer.types("answer", "Example Gems", "D-2", "--amend"), "Fixed D-2")
+	wantText(t, buyer.types("answer", "Example Gems", "D-2", "--amend", "--accept=lasting-warning"), "Fixed D-2")
 	_, page = pageGet(buyer.Address + "item/" + buyer.id("D-3"))
 	wantText(t, page, "do/amend-to-answer")
 	wantText(t, buyer.confirmed("do/amend-to-answer", "supplier=Example+Gems"), "Fixed D-3")

@@ -7,9 +7,7 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
-	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
 )
 
 // slipDay is a US shop with made-up goods. It counts the clicks of a correction, from the first page on.
@@ -147,8 +145,7 @@ var slips = []struct {
 func TestMistakesPutRight(t *testing.T) {
 	t.Parallel()
 	const clicksMax = 5
-	// The slips include fixes that only the book keeps, as it must before rules version 5. page_fixform_test.go has the others.
-	d := &slipDay{shopDay: &shopDay{Browser: browsertest.New(t), t: t, net: pageLedgerWith(t, 1, localnet.Options{RulesVersion: ledger.RulesVersion4})}}
+	d := &slipDay{shopDay: &shopDay{Browser: browsertest.New(t), t: t, net: pageLedger(t, 1)}}
 	d.shop = newPageDealer(t, d.net, 0, "Corner Shop")
 	owner := book.Owner{Ledger: d.net.LedgerID(), Party: d.shop.author.Party()}
 	private := sure(book.Open(d.shop.types("book", "path"), owner))

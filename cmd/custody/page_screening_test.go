@@ -15,12 +15,13 @@ func TestScreeningPage(t *testing.T) {
 	net := pageLedger(t, 1)
 	shop, north := newPageDealer(t, net, 0, "Corner Shop"), newPageDealer(t, net, 0, "North Gems")
 	register := func(d *pageDealer, stock, origin, producer string) {
-		d.types("register", "--carat=1.1", "--nature=natural", "--acquired=produced", "--stock", stock, "--origin", origin, "--producer", producer)
+		d.types("register", "--carat=1.1", "--nature=natural", "--acquired=produced", "--stock", stock, "--origin", origin, "--producer", producer,
+			"--accept=goods-listed")
 	}
 	register(shop, "A-1", "BW", "Quorvane Mines")
 	register(shop, "A-2", "BW", "Quorvane Mining")
 	register(north, "N-1", "RU", "Sample Mining")
-	north.types("send", "N-1", "--mode=sale", "--to", shop.author.Party().String())
+	north.types("send", "N-1", "--mode=sale", "--to", shop.author.Party().String(), "--accept=goods-listed")
 	shop.open("--passphrase-file=passphrase")
 
 	b.Open(shop.Address + "screening")

@@ -226,14 +226,19 @@ func (s *equalShop) run(args []string) (e effect) {
 	return e
 }
 
-// call posts a request such as `/sales {"item": "R-1"}`, and accepts its warnings. "@NAME" stands for a file.
-func (s *equalShop) call(route string) (e effect) {
+// apiRequest reads a request such as `/sales {"item": "R-1"}`. "@NAME" stands for a file.
+func (s *equalShop) apiRequest(route string) (path string, body object) {
 	path, text, _ := strings.Cut(route, " ")
-	var body object
 	sure(0, json.Unmarshal([]byte(text), &body))
 	if name, hasFile := body["file"].(string); hasFile {
 		body["file"] = api.Attachment{Name: name[1:], Content: sure(os.ReadFile(filepath.Join(s.home, name[1:])))}
 	}
+	return path, body
+}
+
+// call posts a request, and accepts its warnings.
+func (s *equalShop) call(route string) (e effect) {
+	path, body := s.apiRequest(route)
 	for {
 		status, answer := s.api.try(s.api.token, path, body)
 		var result struct {
@@ -259,17 +264,22 @@ var (
 	htmlTag     = regexp.MustCompile(`<[^>]*>`)
 )
 
-// submit fills in a form such as "sell?item=ID&price=5", and answers each question with its first button. Fields that
-// are not named keep what the app proposes.
-func (s *equalShop) submit(form string) (e effect) {
+// start sends a form such as "sell?item=ID&price=5", and returns the address of its job. Fields that are not named
+// keep what the app proposes.
+func (s *equalShop) start(form string) string {
 	name, query, _ := strings.Cut(form, "?")
 	typed := sure(url.ParseQuery(query))
 	_, page := pageGet(s.Address + "do/" + name + "?" + url.Values{"item": typed["item"], "kind": typed["kind"]}.Encode())
 	values := proposedValues(page, "do/"+name)
 	maps.Copy(values, typed)
-	job := s.send(s.Address+"do/"+name, values)
+	return s.send(s.Address+"do/"+name, values)
+}
+
+// submit sends a form, and answers each question with its first button.
+func (s *equalShop) submit(form string) (e effect) {
+	job := s.start(form)
 	for end := time.Now().Add(patience); time.Now().Before(end); {
-		_, page = pageGet(job)
+		_, page := pageGet(job)
 		_, content, _ := strings.Cut(page, "<main")
 		e.output = htmlTag.ReplaceAllString(content, " ")
 		code := problemCode.FindStringSubmatch(page)

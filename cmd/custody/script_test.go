@@ -21,6 +21,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
+	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/host/datadir"
 	"github.com/custodyledger/custodyledger/node/host/identity"
 	"github.com/custodyledger/custodyledger/node/host/nodekey"
@@ -28,6 +29,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet/programtest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet/trade"
 	"github.com/custodyledger/custodyledger/node/store"
 	"github.com/custodyledger/custodyledger/node/store/storetest"
 )
@@ -51,6 +53,7 @@ import (
 //	succeeds PROGRAM ARG...    runs a program again and again until it exits with 0
 //	get NAME PATH              sets a variable from the JSON in the last standard output
 //	size NODE N                waits until a node has N entries
+//	stone KEY                  registers a stone through the library, which works on any rules; sets STONE
 //	stones N FILE              writes a stock list of N made-up stones
 //	flip DIR INDEX             flips one bit of an entry in a copy of a node's data
 //	drop DIR INDEX             deletes an entry there
@@ -93,7 +96,7 @@ func TestScripts(t *testing.T) {
 			"custody": scriptCustody, "fillin": fillInRequest, "exits": scriptExits, "succeeds": scriptSucceeds, "get": scriptGet, "size": scriptSize, "stones": scriptStones,
 			"flip": scriptFlip, "drop": scriptDrop, "editfile": scriptEditFile, "cutlines": scriptCutLines, "copytree": scriptCopyTree, "expand": scriptExpand,
 			"pageshows": scriptPageShows, "utf16": scriptUTF16, "foundin": scriptFoundIn, "killnode": scriptKillNode,
-			"foundonrules1": scriptFoundOnRules1,
+			"foundonrules1": scriptFoundOnRules1, "stone": scriptStone,
 		},
 	})
 }
@@ -191,6 +194,18 @@ func scriptFoundOnRules1(ts *testscript.TestScript, _ bool, args []string) {
 	genesis, err := identity.NewGenesis("pilot.example.org/trade", time.Now(), 0, []identity.Part{part})
 	ts.Check(err)
 	ts.Check(os.WriteFile(ts.MkAbs("genesis.json"), genesis, 0o600))
+}
+
+func scriptStone(ts *testscript.TestScript, _ bool, args []string) {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	key := sure(sure(keyfile.Read(ts.MkAbs(args[0]))).Open([]byte(strings.TrimSpace(ts.ReadFile("passphrase")))))
+	dealer := sure(client.NewDealer(client.Config{Genesis: []byte(ts.ReadFile(ts.Getenv("CUSTODY_GENESIS")))}, key))
+	defer dealer.Close()
+	event := sure(dealer.Register(trade.Polished(200_000, nil)))
+	_, _, err := dealer.AppendFinal(ctx, event)
+	ts.Check(err)
+	ts.Setenv("STONE", client.RegisteredRef(event).Item.String())
 }
 
 // scriptStopNetwork stops all nodes, or the one of the given number.

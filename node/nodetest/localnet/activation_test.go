@@ -104,12 +104,27 @@ func (r *released) openGovernanceKeys(n *network) {
 	}
 }
 
-// activate takes a released ledger to rules versions 2, 3 and 4. All that was kept still holds.
+// voteForNewestRules takes each vote on rules that the ledger lacks, and waits until every node knows the result.
+func (n *network) voteForNewestRules() {
+	n.t.Helper()
+	n.verify()
+	status, err := n.client.Status(n.ctx)
+	n.must(err)
+	for next := status.RulesVersion + 1; next <= ledger.RulesVersionNewest; next++ {
+		if next == ledger.RulesVersion2 {
+			n.activateWhenReady(n.activation())
+		} else {
+			n.activateWhenReady(n.adoptRules(n.client, next))
+		}
+	}
+	n.verify()
+}
+
+// activate takes a released ledger through every rules version. All that was kept still holds.
 func (r *released) activate(n *network) {
 	r.openGovernanceKeys(n)
-	tradeOn := func(version uint32) {
+	holdsOn := func(version uint32) {
 		r.says(fmt.Sprintf(`{"rules_version": %d}`, version), "gov", "show")
-		r.says(`{"state": "final"}`, "register", "--key", "clerk.key", "--carat", "3", "--nature", "natural", "--acquired", "produced", "--wait", "final")
 		name := fmt.Sprint("version", version)
 		r.custody("bundle", r.Names["stone"], "-o", name+".custody")
 		r.custody("verify", name+".custody", "--policy", "policy.txt")
@@ -119,11 +134,14 @@ func (r *released) activate(n *network) {
 		n.verify()
 	}
 	n.activateWhenReady(n.activation())
-	tradeOn(ledger.RulesVersion2)
+	holdsOn(ledger.RulesVersion2)
 	n.activateWhenReady(n.adoptRules(n.client, ledger.RulesVersion3))
-	tradeOn(ledger.RulesVersion3)
+	holdsOn(ledger.RulesVersion3)
 	n.amendAcrossVote()
-	tradeOn(ledger.RulesVersion4)
+	holdsOn(ledger.RulesVersion4)
+	n.voteForNewestRules()
+	r.says(`{"state": "final"}`, "register", "--key", "clerk.key", "--carat", "3", "--nature", "natural", "--acquired", "produced", "--wait", "final")
+	holdsOn(ledger.RulesVersion5)
 }
 
 // amendAcrossVote sells from a lot under rules version 3 and activates version 4. Then it amends the rest, voids a

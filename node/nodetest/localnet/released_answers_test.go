@@ -8,16 +8,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/releasedtest"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
 )
 
 // What 'custody show' says of a ring of 18K gold whose weight or fineness only the book corrects. The ledger has 7.8 g.
 const (
-	keptWeight = `{"micrograms": 8000000,
+	keptWeight = `{"micrograms": 7800000,
 		"concerns": [{"code": "corrected-in-book", "changes": [{"of": "gold", "field": "weight", "was": "7800000", "now": "8000000"}]}]}`
-	keptFineness = `{"part_details": [{"origins": [{"metal": "gold", "micrograms": 4563000}, {}]}],
+	keptFineness = `{"part_details": [{"origins": [{"metal": "gold", "micrograms": 5850000}, {}]}],
 		"concerns": [{"code": "corrected-in-book", "changes": [{"of": "gold", "field": "fineness", "was": "7500", "now": "5850"}]}]}`
 )
 
@@ -98,10 +97,17 @@ func releasedKeptFigures(t *testing.T, commit string) {
 	r.says(keptWeight, "show", "S-0006", shop)
 
 	r.openGovernanceKeys(n)
-	n.activateWhenReady(n.adoptRules(n.client, ledger.RulesVersion5))
+	n.voteForNewestRules()
 	r.custody("correct", "--kept", "--yes", "--wait", "final", north)
 	r.wantRecorded("K-3", north, `{"part_details": [{"origins": [{"metal": "gold", "micrograms": 4563000}, {}]}]}`)
 	r.wantRecorded("K-4", north, `{"micrograms": 8000000}`)
+
+	// An undo gives the correction back to the book, and a recorded one stays away when a fix restores the first value.
+	r.custody("undo", "--fix", "K-3", "--yes", north)
+	r.says(keptFineness, "show", "K-3", north)
+	r.custody("correct", "--kept", "--yes", north)
+	r.custody("correct", "K-3", "--set", "1.material=gold 18k", "--yes", north)
+	r.wantRecorded("K-3", north, `{"part_details": [{"origins": [{"metal": "gold", "micrograms": 5850000}, {}]}]}`)
 }
 
 // releasedKeptCountry opens a misread country that only the book corrects, and puts the correction on the record.
@@ -111,9 +117,8 @@ func releasedKeptCountry(t *testing.T, commit string) {
 	r.useHome("alone")
 	r.custody("start", "--today", time.Now().Format(time.DateOnly)) // the archive grows old
 	r.says(`{"concerns": [{"code": "corrected-in-book", "changes": [{"of": "diamond", "field": "countries", "was": "IN"}]}]}`, "show", "A-1")
-	r.says(unknownOrigin, "show", "A-1")
+	r.says(`{"part_details": [{}, {"material": "diamond", "origins": [{"countries": ["IN"]}]}, {}]}`, "show", "A-1")
 
-	r.custody("gov", "activate", "--yes")
 	r.custody("correct", "--kept", "--yes")
 	r.says(unknownOrigin, "show", "A-1")
 	r.contains(r.custody("show", "A-1", "-o", "json"), `"amended"`)

@@ -17,10 +17,13 @@ func releasedConfidential(t *testing.T, commit string) {
 	const shop = "--profile=corner-shop"
 	r := unpack(t, commit, releasedtest.Ledger)
 	r.again("file")
-	r.serve(func(*localnet.Net) {}).holds(r.Size, r.Root)
+	n := r.serve(func(*localnet.Net) {})
+	n.holds(r.Size, r.Root)
 	r.again("read")
 	r.custody("book", "restore", "shop.backup", shop)
 
+	r.openGovernanceKeys(n)
+	n.voteForNewestRules()
 	r.answerRequest("requests/origin-request-example-stones.xlsx", "Namibia")
 	r.custody("import", "requests/origin-request-example-stones.xlsx", shop)
 	r.contains(r.custody("show", "S-2", shop), "Namibia")

@@ -8,12 +8,10 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/releasedtest"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
 )
@@ -30,11 +28,6 @@ func releasedLateNews(t *testing.T, commit string) {
 	})
 	n.holds(r.Size, r.Root)
 
-	// The release gave the gold of the recorded karat here, although the book corrects it to 14K.
-	for stock, profile := range map[string]string{"S-0002": shop, "R-1": north} {
-		r.excuse("part_details", "show", stock)
-		r.says(`{"part_details": [{"origins": [{"micrograms": 2340000}, {}]}, {}]}`, "show", stock, profile)
-	}
 	r.again("read")
 	r.says(`{"part_details": [{"origins": [{"countries": ["CA"]}]}]}`, "show", "S-0001", shop)
 
@@ -54,30 +47,11 @@ func releasedLateNews(t *testing.T, commit string) {
 
 	// The books keep their corrections across the vote for rules version 5.
 	r.openGovernanceKeys(n)
-	n.activateWhenReady(n.adoptRules(n.client, ledger.RulesVersion5))
+	n.voteForNewestRules()
 	for stock, profile := range map[string]string{"S-0002": shop, "R-1": north} {
-		r.says(`{"part_details": [{"origins": [{"micrograms": 2340000}, {}]}, {}]}`, "show", stock, profile)
+		r.says(`{"concerns": [{"code": "corrected-in-book", "changes": [{"was": "7500", "now": "5850"}]}]}`, "show", stock, profile)
 	}
 	r.auditFromReleasedState(node)
-}
-
-// excuse takes a field out of the results of a command, because the release gave a wrong value.
-func (r *released) excuse(field string, command ...string) {
-	for i, result := range r.Results.Results {
-		if len(result.Arguments) < len(command) || !slices.Equal(result.Arguments[:len(command)], command) {
-			continue
-		}
-		var fields map[string]json.RawMessage
-		if err := json.Unmarshal(result.Output, &fields); err != nil {
-			r.t.Fatal(err)
-		}
-		delete(fields, field)
-		rest, err := json.Marshal(fields)
-		if err != nil {
-			r.t.Fatal(err)
-		}
-		r.Results.Results[i].Output = rest
-	}
 }
 
 // continueAPI checks that tokens, idempotency keys and the cursor of events hold as the release left them.
@@ -187,12 +161,6 @@ func releasedReply(t *testing.T, commit string) {
 	r.custody("import", "replies/origin-reply-lone-shop.eml", "--yes")
 	r.says(`{"part_details": [{"origins": [{"countries": ["BW"]}]}]}`, "show", "D-1")
 
-	// The shop has no governance key, and moves up to rules version 5 by a confirmation.
-	if code, _, _ := r.exits("", "gov", "activate"); code == 0 {
-		t.Error("the shop moved up without a confirmation")
-	}
-	r.says(`{"rules_version": 4}`, "gov", "show")
-	r.custody("gov", "activate", "--yes")
 	r.custody("correct", "D-2", "--set", "weight=0.25ct", "--yes")
 	r.says(`{"part_details": [{"origins": [{"micrograms": 50000}]}]}`, "show", "D-2")
 	r.custody("bundle", "D-2", "-o", "restated.custody")

@@ -34,6 +34,10 @@ func releasedPilot(t *testing.T, commit string, fromBackup bool) {
 	r.contains(r.fetchSummary(n.Nodes()[0], r.Names["link"]), "custody-bundle/v1")
 	r.custody("book", "restore", "shop.backup", shop)
 
+	r.openGovernanceKeys(n)
+	n.amendAcrossVote()
+	n.voteForNewestRules()
+
 	// The supplier returns the release's workbook.
 	r.answerRequest("requests/origin-request-example-stones.xlsx", "Namibia")
 	r.custody("import", "requests/origin-request-example-stones.xlsx", shop)
@@ -52,9 +56,6 @@ func releasedPilot(t *testing.T, commit string, fromBackup bool) {
 	r.custody("files", "S-1", "--save", "invoice.txt", "--out", "copy.txt", shop)
 	r.contains(r.read("copy.txt"), r.read("invoice.txt"))
 
-	// The ledger goes to rules version 4 and trades on.
-	r.openGovernanceKeys(n)
-	n.amendAcrossVote()
 	r.custody("sell", "S-2", "--wait", "final", shop)
 	r.verifyAgain()
 	r.auditFromReleasedState("--node", "unix:guild-a/data/client.sock")

@@ -59,7 +59,7 @@ func releasedShops(t *testing.T, commit string) {
 
 	// Printed links outlive the keys that signed them.
 	r.custody("recover", "recovery-corner-shop.txt", "--yes", "--work-factor", "4", shop)
-	r.custody("sell", "S-5", "--wait", "final", "--node", first.ClientAddress, shop)
+	r.waitsForVotes("sell", "S-5", shop)
 	for _, name := range []string{"link", "counter_link"} {
 		r.contains(r.fetchSummary(first, r.Names[name]), "custody-bundle/v1")
 	}
@@ -70,11 +70,12 @@ func releasedShops(t *testing.T, commit string) {
 	r.contains(r.custody("recover", "recovery-corner-shop.txt", "--yes", "--work-factor", "4", shop), "back from its backup")
 	r.contains(r.custody("sales", shop), "7000", "Another Customer")
 
-	// The ledger goes to rules version 4 and trades on.
+	// The ledger goes to the newest rules, and trades on.
 	r.openGovernanceKeys(n)
 	n.activateWhenReady(n.adoptRules(n.client, ledger.RulesVersion3))
 	n.amendAcrossVote()
-	r.says(`{"rules_version": 4}`, "gov", "show")
+	n.voteForNewestRules()
+	r.custody("sell", "S-5", "--wait", "final", "--node", first.ClientAddress, shop)
 	r.says(`{"state": "final"}`, "register", "--carat", "3", "--nature", "natural", "--acquired", "produced", "--wait", "final", "--node", first.ClientAddress, shop)
 	for _, name := range []string{"link", "counter_link"} {
 		n.must(os.WriteFile(r.path(name+".summary"), []byte(r.fetchSummary(first, r.Names[name])), 0o600))

@@ -139,6 +139,14 @@ func (r *released) says(want string, arguments ...string) {
 	}
 }
 
+// waitsForVotes demands that a command is refused because the ledger has older rules.
+func (r *released) waitsForVotes(arguments ...string) {
+	r.t.Helper()
+	if code, output, said := r.exits("", append(arguments, "-o", "json")...); code != 1 || !strings.Contains(said, `"old-rules"`) {
+		r.t.Errorf("custody %s: exit code %d\n%s%s", strings.Join(arguments, " "), code, output, said)
+	}
+}
+
 var properNames = regexp.MustCompile(`[A-Z]\w+`)
 
 // correctedAlloys corrects a wrong result of the releases, which gave the gold's origin to the other metals of an alloy.
@@ -377,14 +385,8 @@ func releasedLedger(t *testing.T, commit string) {
 	if code != 0 || strings.Count(output, "needs  key") != 1 {
 		t.Errorf("countersign as the second of three: exit code %d\n%s%s", code, output, said)
 	}
-	// The offer was open for two weeks. Whoever comes later is told so.
-	code, _, said = r.exits("", "receive", r.Names["offered"], "--key", "ravi.key")
-	if code != 0 && !strings.Contains(said, string(ledger.OfferExpired)) {
-		t.Errorf("receive what was offered: exit code %d\n%s", code, said)
-	}
 	r.custody("send", r.Names["stone"], "--key", "shop.key", "--mode", "return")
-	r.custody("receive", r.Names["stone"], "--key", "ravi.key")
-	r.says(`{"state": "final"}`, "register", "--key", "clerk.key", "--carat", "2", "--nature", "natural", "--acquired", "produced", "--wait", "final")
+	r.says(`{"state": "final"}`, "receive", r.Names["stone"], "--key", "ravi.key", "--wait", "final")
 	r.says(fmt.Sprintf(`{"holder": %q}`, r.Names["ravi"]), "show", r.Names["stone"])
 	r.custody("export", "tiles")
 	r.says(`{"ok": true, "from": 1}`, "audit", "--dir", "tiles")
@@ -399,14 +401,20 @@ func releasedLedger(t *testing.T, commit string) {
 	n.must(node.Restart(n.ctx))
 	n.verify()
 	r.activate(n)
+
+	// The offer was open for two weeks. Whoever comes later is told so.
+	code, _, said = r.exits("", "receive", r.Names["offered"], "--key", "ravi.key")
+	if code != 0 && !strings.Contains(said, string(ledger.OfferExpired)) {
+		t.Errorf("receive what was offered: exit code %d\n%s", code, said)
+	}
 }
 
-// releasedShopOnFirstRules has a shop read its stock and trade on a ledger that never voted, at nodes whose
-// configurations nobody has changed.
+// releasedShopOnFirstRules has a shop read its stock and return a memo on a ledger that never voted, at nodes whose
+// configurations nobody has changed. The shop trades after the votes.
 func releasedShopOnFirstRules(t *testing.T, commit string) {
 	const shop, supplier = "--key=shop.key", "--key=ravi.key"
 	r := unpack(t, commit, releasedtest.Ledger)
-	r.serve(nil)
+	n := r.serve(nil)
 	r.says(`{"rules_version": 1}`, "gov", "show")
 	stone := r.Names["stone"]
 	r.contains(r.custody("list", "--holder", "--ids", shop), stone)
@@ -414,7 +422,11 @@ func releasedShopOnFirstRules(t *testing.T, commit string) {
 	r.custody("receive", stone, supplier)
 	r.says(fmt.Sprintf(`{"holder": %q}`, r.Names["ravi"]), "show", stone, supplier)
 
-	r.custody("send", stone, "--to", r.Names["shop"], "--mode", "sale", supplier)
+	sale := []string{"send", stone, "--to", r.Names["shop"], "--mode", "sale", supplier}
+	r.waitsForVotes(sale...)
+	r.openGovernanceKeys(n)
+	n.voteForNewestRules()
+	r.custody(sale...)
 	r.custody("receive", stone, shop)
 	r.contains(r.custody("list", "--ids", shop), stone)
 	r.custody("sell", stone, "--yes", "--wait", "final", shop)
@@ -440,14 +452,19 @@ func releasedKilled(t *testing.T, commit string) {
 	})
 	n.holds(r.Killed.Size, r.Killed.Root)
 
+	r.openGovernanceKeys(n)
+	n.voteForNewestRules()
+	before, err := n.client.TreeHead(n.ctx, 0, client.Linearizable)
+	n.must(err)
+
 	// The list has grown by two lines: only those are new.
 	list := r.read("stock.csv") + "S-25,1.25,E,VS1,BW/ZA,1000\nS-26,1.26,E,VS1,BW/ZA,1001\n"
 	n.must(os.WriteFile(r.path("stock.csv"), []byte(list), 0o600))
 	r.custody("import", "stock.csv", "--key", "anna.key", "--nature", "natural", "--currency", "USD")
 	head, err := n.client.TreeHead(n.ctx, 0, client.Linearizable)
 	n.must(err)
-	if head.Size != r.Killed.Size+2 {
-		t.Errorf("the import went on to %d entries, expected 2 more than %d", head.Size, r.Killed.Size)
+	if head.Size != before.Size+2 {
+		t.Errorf("the import went on to %d entries, expected 2 more than %d", head.Size, before.Size)
 	}
 	n.verify()
 }

@@ -145,8 +145,8 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *plan
 		if err != nil {
 			return nil, err
 		}
-		if listed != "" { // stating a listed origin is no mistake
-			p.Warn(business.Warning{Code: stock.GoodsListed, Routine: true, Message: p.Goods.Title() + ": " + listed})
+		if listed != "" {
+			p.Warn(business.Warning{Code: stock.GoodsListed, Message: p.Goods.Title() + ": " + listed})
 		}
 		if err := s.arrivals.warnOfLookalikes(p, r); err != nil {
 			return nil, err
