@@ -22,7 +22,7 @@ var screeningAdvice = advice{
 	watchlist.ListDropsNames:   "Nothing was loaded. Download the file again, or give another list its own --name. If you know that the file is whole, say --yes.",
 	screening.NoMatch:          "'custody sanctions check' shows the matches of your partners, and 'custody screen --stock' those of your goods.",
 	screening.SeveralMatches:   "'custody sanctions check $name' shows them. Choose one with --entry, or say --entry all.",
-	screening.GoodsFlagged:     "Get legal advice before you pay for these goods or pass them on. A script accepts them only with --yes.",
+	screening.GoodsFlagged:     "Get legal advice before you pay for these goods or pass them on.",
 	stock.GoodsListed:          "Get advice before you pay for these goods or pass them on. 'custody sanctions rules none' turns this warning off.",
 	screening.GoodsNotScreened: "Try 'custody screen' on it later.",
 }

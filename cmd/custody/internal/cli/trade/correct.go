@@ -44,9 +44,8 @@ valuable, with --nature or --treatments. Every later owner sees that. Name a set
 own number, and a part without one by its piece and --line.
 
 An imported record may have a mining country that its list does not state. --misread, without an
-item, lists such records and corrects them all. Where the rules allow no amendment, your book
-keeps the correction, your papers give it, and the buyers to tell are named. Goods on offer
-stay listed until you withdraw the offer, or it is accepted.`,
+item, lists such records and corrects them all. The buyers of sold goods get a proposal. Goods
+on offer stay listed until you withdraw the offer, or it is accepted.`,
 		Example: "  custody correct R-1 --set '1.material=gold 14k' --lot\n" +
 			"  custody correct D-101 --nature laboratory-grown\n  custody correct R-1 --line 2 --treatments heated",
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -55,10 +55,9 @@ type Document struct {
 	TreatmentText   string // in place of Treatments, as typedgoods.TreatmentsOf reads it
 
 	// Publish records the issuer and number of a commercial document in clear. Without it, a supplier's
-	// document can have no Quantity, and stays in the book before rules version 3.
+	// document can have no Quantity.
 	Publish bool
 
-	// The fields below need rules version 3.
 	Part               ledger.ItemID // an item set in the piece, if the document is about that alone
 	Line               uint32        // of the bill, from 1, if it is about that alone
 	OriginKind         custodyv1.OriginKind
