@@ -17,7 +17,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/racetest"
 )
 
-// longTestReason is the text by which CI recognizes a skipped test that it must still run.
 const longTestReason = "a long test: run 'make test-all', or set CUSTODY_LONG_TESTS=1"
 
 // Long reports whether the long tests run. It is for the condition by which a testscript file skips itself.
