@@ -62,7 +62,7 @@ func acceptedMark(w business.Warning) string {
 	switch {
 	case w.Concern != nil:
 		return concernMark(*w.Concern)
-	case w.Code == AllPiecesGo, w.Code == stock.GoodsListed && !w.Routine:
+	case w.Code == stock.GoodsListed && !w.Routine:
 		return string(w.Code)
 	}
 	return ""

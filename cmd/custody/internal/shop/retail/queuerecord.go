@@ -148,6 +148,8 @@ func (s *Service) planRecording(ctx context.Context, sale WaitingSale) (*plannin
 	if err != nil {
 		return nil, err
 	}
+	// How many pieces go was settled when the sale was queued.
+	p.Warnings = slices.DeleteFunc(p.Warnings, func(w business.Warning) bool { return w.Code == AllPiecesGo })
 	if reason := records.Blocked(p.Goods.Raw().View, records.Selling); reason != "" {
 		s.core.Planner.Expect(ctx, p, reason, stock.InStock)
 	}
