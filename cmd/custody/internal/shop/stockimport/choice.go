@@ -175,7 +175,8 @@ func (p *Plan) offerChoices(c *Change, stock []*known) (repeated bool) {
 		}
 	case has(Difference.isOfSource), bought && !p.correctsInvoice(c):
 		c.offer(Correction, usual)
-	case len(stock) == 1 && !repeated && row.Register.Form == custodyv1.Form_FORM_PIECE && k.count != max(row.Register.Count, 1):
+	case len(stock) == 1 && !repeated && k.count != max(row.Register.Count, 1) &&
+		inFormOf(row, k.goods()).Register.Form == custodyv1.Form_FORM_PIECE:
 		count := int64(max(row.Register.Count, 1))
 		if p.correctsInvoice(c) { // its count includes what was sold since
 			count += int64(k.count) - int64(c.Invoiced)

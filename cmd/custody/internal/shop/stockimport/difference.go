@@ -61,6 +61,7 @@ var valueOfFact = map[string]string{
 }
 
 func differencesFrom(row *readout.Row, k *known, goods *custodyv1.ItemRegister) (found []Difference) {
+	row = inFormOf(row, goods)
 	line := typedgoods.AsLine(goods)
 	becomesGrown := row.Register.Nature == custodyv1.Nature_NATURE_LAB_GROWN && goods.Nature != row.Register.Nature
 	for _, fact := range format.Facts {

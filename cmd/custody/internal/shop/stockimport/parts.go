@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -47,13 +49,24 @@ type comparison struct {
 	fix   typedgoods.Values // turns the record into the row
 }
 
-func compareParts(row *readout.Row, goods *custodyv1.ItemRegister, k *known) *comparison {
-	listed, l := row.Register, k.lot
-	if goods.Form == custodyv1.Form_FORM_PART && len(listed.Bill) == 1 { // a mounting that was registered as metal
-		listed = &custodyv1.ItemRegister{}
-		typedgoods.SetLine(listed, row.Register.Bill[0])
-		listed.Count = row.Register.Count
+// inFormOf returns the row of a mounting as loose metal if the goods are that, since earlier releases registered it so.
+// It returns any other row as it is.
+func inFormOf(row *readout.Row, goods *custodyv1.ItemRegister) *readout.Row {
+	piece := row.Register
+	isOneMetal := len(piece.Bill) == 1 && !piece.BillIncomplete && piece.Bill[0].Composition != nil
+	if goods.Form != custodyv1.Form_FORM_PART || !isOneMetal {
+		return row
 	}
+	metal := *row
+	metal.Register = proto.CloneOf(piece)
+	typedgoods.SetLine(metal.Register, piece.Bill[0])
+	metal.Register.Form, metal.Register.Count, metal.Register.Bill = goods.Form, piece.Count, nil
+	return &metal
+}
+
+func compareParts(row *readout.Row, goods *custodyv1.ItemRegister, k *known) *comparison {
+	row = inFormOf(row, goods)
+	listed, l := row.Register, k.lot
 	c := &comparison{
 		row: row, was: typedgoods.ValuesOf(goods), now: typedgoods.ValuesOf(listed),
 		reworded: l.isReworded(row), withdrawable: l.withdrawable(row, goods), fix: typedgoods.Values{}, setLines: len(k.setLines),
