@@ -36,9 +36,11 @@ func (x *itemFix) followsStones(amendment *provenance.Amendment, oldLine int) bo
 }
 
 // refileAnswers files the business's suppliers' answers again if an amendment ends them by a change that they are not
-// about: that of calculated metal which follows the stones.
+// about: that of calculated metal which follows the stones, or of metal that gets its weight back in an undo.
 func (s *Service) refileAnswers(x *itemFix, amendment *provenance.Amendment) error {
-	isStillTrue := func(line int) bool { return x.followsStones(amendment, line) }
+	isStillTrue := func(line int) bool {
+		return x.undoesWork && (line == 0 || amendment.LineAfter(line) != 0) || x.followsStones(amendment, line)
+	}
 	if !slices.ContainsFunc(x.Goods.RawSummary().Places, func(p records.PartPlace) bool { return isStillTrue(int(p.Line)) }) {
 		return nil
 	}

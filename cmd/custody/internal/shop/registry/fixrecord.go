@@ -36,6 +36,8 @@ type record struct {
 	shopUnit func() format.MetalUnit
 	// followsFixInPiece says that the batch has an earlier event in the item's piece, which rules out an undo.
 	followsFixInPiece bool
+	// undoesWork says that the fix only gives back the weights from before a task at the bench.
+	undoesWork bool
 
 	// These are set once its fix is planned.
 	plans          []*planning.Plan

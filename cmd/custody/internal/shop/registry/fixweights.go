@@ -28,7 +28,7 @@ type EarlierWeights struct {
 // mark that papers will get, or "".
 //
 // An error with a code says why the record cannot take the weights now. That includes a restatement that would end a
-// document for good, since a person should decide on that separately.
+// document for good, since a person should decide on that separately. Suppliers' answers are filed again instead.
 func (earlier EarlierWeights) Plan(ctx context.Context, s *Service) (_ *planning.Batch, mark string, _ error) {
 	item := earlier.Item
 	r, err := s.readRecord(ctx, stock.Target{Item: item})
@@ -50,6 +50,7 @@ func (earlier EarlierWeights) Plan(ctx context.Context, s *Service) (_ *planning
 	if err != nil {
 		return nil, "", err
 	}
+	r.undoesWork = true
 	if r.plans, err = s.revise(ctx, r, Fix{Surplus: SurplusOnRecord}, lot); err != nil {
 		return nil, "", err
 	}
