@@ -33,6 +33,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/ledger/summary"
+	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -313,10 +314,8 @@ func TestOnlyTheSellerProposes(t *testing.T) {
 }
 
 // sellToCorner sells a ring to a shop on its own, which types it in. reply has that shop import the dealer's next reply.
-func sellToCorner(
-	t *testing.T, dealer trader, ring ledger.ItemID, rules func(*ledger.Genesis),
-) (corner trader, typed ledger.ItemID, reply func()) {
-	m := NewMarket(t, rules, func(g *ledger.Genesis) { g.Name = selfkept.Host + "/corner" })
+func sellToCorner(t *testing.T, dealer trader, ring ledger.ItemID) (corner trader, typed ledger.ItemID, reply func()) {
+	m := NewMarket(t, ledgertest.OnVersion5, func(g *ledger.Genesis) { g.Name = selfkept.Host + "/corner" })
 	corner = trader{m.Trader("Corner Shop"), t}
 	Must(0, dealer.SetLabel(ring, business.Label{Stock: "R-1"}))
 	dealer.CarryOut(dealer.Shipping.PlanShipment(t.Context(), shipping.ShipmentRequest{
@@ -337,25 +336,11 @@ func sellToCorner(
 	}
 }
 
-func TestReplyWarnsUnderOlderRules(t *testing.T) {
-	suitetest.NeedLong(t)
-	m := NewMarket(t)
-	maker, dealer := trader{m.Trader("Example Maker"), t}, trader{m.Trader("Example Dealer"), t}
-	ring := maker.sell(dealer, maker.ring())
-	corner, typed, reply := sellToCorner(t, dealer, ring, ledgertest.OnVersion4)
-	dealer.fix(ring, "1.material=gold 14k")
-	reply()
-	corner.wantWarned(typed, true)
-	WantEqual(t, "may adopt", corner.only(proposals.Open).MayAdopt, false)
-	corner.fix(typed, "1.material=gold 14k")
-	corner.wantWarned(typed, false)
-}
-
 func TestReplyCarriesProposal(t *testing.T) {
 	suitetest.NeedLong(t)
 	onBothLedgers(t, func(t *testing.T, maker, dealer, _ trader) {
 		ring := maker.sell(dealer, maker.ring())
-		corner, typed, reply := sellToCorner(t, dealer, ring, ledgertest.OnVersion5)
+		corner, typed, reply := sellToCorner(t, dealer, ring)
 
 		dealer.fix(ring, "1.material=gold 14k")
 		reply()
@@ -487,4 +472,66 @@ func TestStonesOfOnePiece(t *testing.T) {
 		dealer.wantValue(ring, "1.material", "gold 585")
 		dealer.wantValue(ring, "weight", "4.5 g")
 	})
+}
+
+func TestFixByHandEndsTheWarningOfAReply(t *testing.T) {
+	suitetest.NeedLong(t)
+	m := NewMarket(t)
+	maker, dealer := trader{m.Trader("Example Maker"), t}, trader{m.Trader("Example Dealer"), t}
+	ring := maker.sell(dealer, maker.ring())
+	corner, typed, reply := sellToCorner(t, dealer, ring)
+	dealer.fix(ring, "1.material=gold 14k")
+	reply()
+	corner.wantWarned(typed, true)
+	corner.fix(typed, "1.material=gold 14k")
+	corner.wantWarned(typed, false)
+}
+
+func TestAdoptingAnUnknownValueLeavesNoMark(t *testing.T) {
+	suitetest.NeedLong(t)
+	const (
+		gold    = "gold 18k 4g origin=PE"
+		unknown = "material=diamond stage=polished "
+	)
+	m := NewMarket(t)
+	maker, dealer := trader{m.Trader("Example Maker"), t}, trader{m.Trader("Example Dealer"), t}
+	for _, c := range []struct {
+		goods        []string
+		values, want string // the events of the adoption
+	}{
+		{[]string{"form=piece", "gold 18k origin=PE", stone}, "1.weight=4 g", "Specify"},
+		{[]string{"form=piece", "gold 18k origin=PE", stone}, "weight=4.2 g", "Specify"},
+		{[]string{"form=piece", gold, diamond + "count=3"}, "2.weight=1 ct", "Specify"},
+		{[]string{"form=piece", "gold 4g origin=PE", stone}, "1.material=gold 18k", "Specify"},
+		{[]string{"form=piece", gold, unknown + "nature=unknown mass=1ct"}, "2.nature=natural", "Specify"},
+		{[]string{"form=piece", gold, unknown + "nature=unknown mass=1ct"}, "2.nature=laboratory-grown", "Specify"},
+		{[]string{"form=piece", gold, diamond + "count=unknown mass=1ct"}, "2.count=12", "Specify"},
+		// Only a restatement can give these, but it keeps the origins and warns nobody.
+		{[]string{"form=piece", gold, stone}, "2.colour=G", "Amend"},
+		{[]string{stone}, "colour=G;clarity=VS1", "Amend"},
+		// A restatement of the nature would leave the mark.
+		{[]string{"form=piece", gold, unknown + "nature=unknown mass=1ct"}, "2.nature=natural;2.colour=G", "Specify Amend"},
+		{[]string{"form=piece", "gold origin=PE", stone}, "1.material=gold 18k;1.weight=4 g;2.colour=G", "Amend"},
+	} {
+		t.Run(c.values, func(t *testing.T) {
+			maker, dealer := trader{maker.Shop, t}, trader{dealer.Shop, t}
+			item := maker.sell(dealer, maker.goods(c.goods[0], c.goods[1:]...))
+			history := func() []client.Entry { return Must(dealer.Records.Fetch(t.Context(), item, nil, 0)).History }
+			maker.fix(item, strings.Split(c.values, ";")...)
+			before := len(history())
+			dealer.adopt()
+			var events []string
+			for _, entry := range history()[before:] {
+				events = append(events, strings.TrimPrefix(fmt.Sprintf("%T", entry.Event.Body), "*custodyv1."))
+			}
+			WantEqual(t, "events", strings.Join(events, " "), c.want)
+			WantEqual(t, "warnings", fmt.Sprint(dealer.concerns(item).Adverse()), "[]")
+			WantEqual(t, "upgraded", dealer.concerns(item).Has(summary.Upgraded), false)
+			for _, part := range Must(dealer.Records.Summaries(item))[item].Parts {
+				for _, o := range part.Origins {
+					WantEqual(t, "marked", slices.ContainsFunc(o.Former, func(f summary.Former) bool { return f.Dates.Begun != 0 }), false)
+				}
+			}
+		})
+	}
 }

@@ -202,9 +202,13 @@ func (s *Service) reviseTo(ctx context.Context, r *record, d *draft, endsKept bo
 
 	// Two older events leave every document in force, so they go first.
 	if d.dropped == nil && !endsKept {
-		if body := s.onlyFillsIn(x, present); body != nil {
+		switch body, filled := s.fillsIn(x, present); {
+		case body == nil:
+		case sameGoods(filled, x.signed):
 			warnOfWeights(x.Plan, body)
 			return x.fixMildly(body), nil
+		case x.avoidsMarkAfter(filled):
+			return []*planning.Plan{r.Plan}, s.fillInAndRestate(ctx, x, body, filled, lot)
 		}
 		if body := s.savesDocuments(x, present); body != nil {
 			return x.fixMildly(body), nil
@@ -224,19 +228,49 @@ func (s *Service) reviseTo(ctx context.Context, r *record, d *draft, endsKept bo
 	return []*planning.Plan{r.Plan}, s.restoreNotesOnUndo(r.Plan)
 }
 
-// onlyFillsIn returns the event that fills in unknown values of a piece, if that is the whole fix.
-func (s *Service) onlyFillsIn(x *itemFix, present *custodyv1.ItemRegister) *custodyv1.Specify {
+// fillsIn returns the event that fills in the unknown values of a piece that a fix gives, and the goods after that event.
+// It returns nil if there are none, or if the ledger would refuse the event.
+func (s *Service) fillsIn(x *itemFix, present *custodyv1.ItemRegister) (_ *custodyv1.Specify, filled *custodyv1.ItemRegister) {
 	isOwnPiece := present.Form == custodyv1.Form_FORM_PIECE && x.pieces == nil && s.core.Owns(x.outermost())
 	if !isOwnPiece || len(x.signed.Bill) < len(present.Bill) || present.Count != x.signed.Count {
-		return nil
+		return nil, nil
 	}
-	filled := proto.CloneOf(present)
+	filled = proto.CloneOf(present)
 	body := fillIn(filled, x.signed)
-	if proto.Size(body) == 0 || !sameGoods(filled, x.signed) {
-		return nil
+	if proto.Size(body) == 0 {
+		return nil, nil
 	}
 	body.Item = x.Ref()
-	return body
+	return body, filled
+}
+
+// avoidsMarkAfter reports whether a fix ends an origin only if its restatement also gives the values that can be filled
+// in. The rest of the fix must leave the weights alone, since those that are filled in have to agree with the record.
+func (x *itemFix) avoidsMarkAfter(filled *custodyv1.ItemRegister) bool {
+	rest := provenance.PreviewRevision(filled, x.signed, nil)
+	isWeight := func(c summary.Change) bool { return c.Field == summary.FieldWeight }
+	return endsAnOrigin(provenance.PreviewRevision(x.public, x.signed, nil)) &&
+		!endsAnOrigin(rest) && !slices.ContainsFunc(summary.ChangesOf(rest), isWeight)
+}
+
+// fillInAndRestate plans a fix as one group of two events: body, which leaves the goods filled, and a restatement.
+func (s *Service) fillInAndRestate(
+	ctx context.Context, x *itemFix, body *custodyv1.Specify, filled *custodyv1.ItemRegister, lot *Lot,
+) error {
+	warnOfWeights(x.Plan, body)
+
+	// Buyers see only what the restatement changes.
+	x.public, x.goods = filled, proto.CloneOf(x.goods)
+	fillIn(x.goods, x.wanted)
+	x.changes = summary.ChangesOf(provenance.PreviewRevision(x.goods, x.wanted, nil))
+	if err := s.restate(ctx, x, nil, lot); err != nil {
+		return err
+	}
+	restatement := proto.Clone(x.Body())
+	x.SetBody(body)
+	x.Then(x.Step(restatement, x.Item))
+	x.undoable = false
+	return nil
 }
 
 // savesDocuments returns the event that corrects a number of untouched stock, if that is the whole fix and a
