@@ -227,7 +227,7 @@ func (l *materialLister) add(all []*Material, line *book.Row, recorded *records.
 			goods: goods, kind: part.Matter.Material, nature: part.Matter.Nature, splits: l.splits.Of(place.Item),
 			asked: matching.IsPrecious(part.Matter), current: found.Current, shares: declaration.Shares(found.Summary, i),
 		}
-		m.gap = LacksOrigin(part)
+		m.gap = LacksOrigin(part) || isDisowned(part, found.Corrections)
 		m.mayBeNaturalDiamond = m.kind == custodyv1.Material_MATERIAL_DIAMOND && (m.nature == custodyv1.Nature_NATURE_NATURAL || part.Matter.NatureUnknown())
 		m.russian = slices.ContainsFunc(part.Origins, func(o summary.Origin) bool {
 			return !o.Alloying && slices.Contains(strings.Fields(o.Countries), "RU")
@@ -245,6 +245,15 @@ func (l *materialLister) add(all []*Material, line *book.Row, recorded *records.
 		all = append(all, m)
 	}
 	return all
+}
+
+// isDisowned reports whether a stored correction says that the recorded countries of a part are not known after all.
+func isDisowned(part summary.Part, corrections summary.Concerns) bool {
+	return slices.ContainsFunc(corrections, func(concern summary.Concern) bool {
+		c := concern.Changes[0]
+		return c.Field == summary.FieldCountries && c.Now == "" && c.Of == summary.MaterialOf(part.Matter) &&
+			slices.ContainsFunc(part.Origins, func(o summary.Origin) bool { return o.Countries == c.Was && o.Papers == nil })
+	})
 }
 
 // addPurchase adds the purchase of the material's own item, or else of the innermost piece around it that has one.
