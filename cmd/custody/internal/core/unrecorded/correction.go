@@ -1,6 +1,7 @@
 package unrecorded
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -167,6 +168,10 @@ func (s *Finder) addMisreadings(
 	if err != nil {
 		return err
 	}
+	proposed, err := s.soldWithProposedOrigin()
+	if err != nil {
+		return err
+	}
 	for source, list := range misread {
 		for _, m := range list {
 			lacksCountry := func(g *custodyv1.ItemRegister) bool { return LinesWith(g, m.Change) == nil }
@@ -177,13 +182,39 @@ func (s *Finder) addMisreadings(
 					continue
 				}
 				if !settled[recordedValue{item, m.Of, m.Was, m.Field}] {
-					to.misread[item] = append(to.misread[item], m)
+					if !proposed[item] { // otherwise it is for the buyer to decide
+						to.misread[item] = append(to.misread[item], m)
+					}
 					to.addConcern(item, summary.Concern{Code: summary.OriginMisread, Changes: summary.Changes{m.Change}})
 				}
 			}
 		}
 	}
 	return nil
+}
+
+// soldWithProposedOrigin returns the items that a member has bought whole, and for which the business has proposed
+// another origin.
+func (s *Finder) soldWithProposedOrigin() (map[ledger.ItemID]bool, error) {
+	outgoing, err := OutgoingProposals.All(s.Book)
+	if err != nil {
+		return nil, err
+	}
+	items := map[ledger.ItemID]bool{}
+	for _, o := range outgoing {
+		for _, c := range o.Changes {
+			if _, hasOrigin := c.Now["origin"]; !hasOrigin || o.IsPart || o.To == (ledger.PartyID{}) {
+				continue
+			}
+			item := cmp.Or(c.Item, o.Item)
+			_, outermost, err := s.LastRecord(item)
+			if err != nil {
+				return nil, err
+			}
+			items[item] = outermost != nil && outermost.Place == book.Gone
+		}
+	}
+	return items, nil
 }
 
 // restsOn reports whether a part that comes from one of the items has the old value of a change, with no document to

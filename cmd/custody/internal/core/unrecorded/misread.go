@@ -22,7 +22,7 @@ const misreadItemsSetting book.Setting = "misread items"
 // OriginsMisread is the code of the warning that goods have an origin that their list did not state.
 const OriginsMisread fault.Code = "origins-misread"
 
-// Misreadings returns the misread origins that the owner has neither corrected nor confirmed.
+// Misreadings returns the misread origins that the owner has not corrected, confirmed, or proposed to a buyer.
 // It asks no node, and the result is shared.
 func (s *Finder) Misreadings() (map[ledger.ItemID][]recheck.Misreading, error) {
 	found, err := s.Corrections()
