@@ -18,7 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -44,7 +43,6 @@ func TestConfirmedCellsArrive(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		file.RulesVersion = func() uint32 { return ledger.RulesVersion4 }
 		l, err := file.Read(made.answers)
 		if header, _ := file.sheets[0].Header(table.KnownHeaders(made.answers)); header.Line != 1 {
 			counts["lists with another header"]++ // a person would see those headers, and not confirm this mapping
@@ -87,7 +85,6 @@ func TestSecondCountOfStonesIsNotDropped(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	file.RulesVersion = func() uint32 { return ledger.RulesVersion4 }
 	l, err := file.Read(answers)
 	if err != nil {
 		t.Fatal(err)

@@ -8,7 +8,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
-	"github.com/custodyledger/custodyledger/ledger"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -61,20 +60,17 @@ func TestListsSayWhereGoodsWereCultivated(t *testing.T) {
 		"Stock,form,bill\nA,piece,\"gold 585 3 g; 1 cultured pearl 2 ct, farmed in China or Japan\"": "farmed in China/Japan",
 		"Stock,form,bill\nA,piece,\"gold 585 3 g; 2 laboratory-grown diamond 1 ct, grown in India\"": "grown in India",
 	} {
-		for version, want := range map[uint32]string{ledger.RulesVersion3: "", ledger.RulesVersion4: want} {
-			l, err := read(content, "acquired=produced")
-			if err != nil {
-				t.Fatal(err)
-			}
-			l.RulesVersion = func() uint32 { return version }
-			var got []string
-			for row := range l.Rows() {
-				v := typedgoods.ValuesOf(row.Register)
-				got = append(got, v["origin"]+v["1.origin"]+v["2.origin"])
-			}
-			if !slices.Equal(got, []string{want}) {
-				t.Errorf("version %d, %s: got %q, want %q\n%s", version, content, got, want, rowsOf(l))
-			}
+		l, err := read(content, "acquired=produced")
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for row := range l.Rows() {
+			v := typedgoods.ValuesOf(row.Register)
+			got = append(got, v["origin"]+v["1.origin"]+v["2.origin"])
+		}
+		if !slices.Equal(got, []string{want}) {
+			t.Errorf("%s: got %q, want %q\n%s", content, got, want, rowsOf(l))
 		}
 	}
 }

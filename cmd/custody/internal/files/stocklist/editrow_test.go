@@ -20,7 +20,7 @@ func editedRow(t *testing.T, list, edit string, said ...string) (g *custodyv1.It
 	if err != nil {
 		t.Fatal(err)
 	}
-	confirmed := readVersion4(t, list, said...)
+	confirmed := mustReadMapped(t, list, said...)
 	if goodsOf(proposed) != goodsOf(confirmed) {
 		t.Errorf("%s: got %q without a mapping, and %q with one", edit, goodsOf(proposed), goodsOf(confirmed))
 	}

@@ -23,7 +23,7 @@ func treatmentCodesOf(l *List) string {
 
 func TestLaboratoryGradesGiveOneWarningAndNoDoubt(t *testing.T) {
 	t.Parallel()
-	l := readVersion4(t, "Stone,Carat,Treatment\nRuby,1,H(b)\nEmerald,1,F1\nEmerald,1,Minor oil\nEmerald,1,\"No heat, F2\"\nRuby,1,H(Be)")
+	l := mustReadMapped(t, "Stone,Carat,Treatment\nRuby,1,H(b)\nEmerald,1,F1\nEmerald,1,Minor oil\nEmerald,1,\"No heat, F2\"\nRuby,1,H(Be)")
 	warnings := 0
 	for _, w := range l.Preview.Warnings {
 		if strings.Contains(w.Text, "degree") {
@@ -37,7 +37,7 @@ func TestLaboratoryGradesGiveOneWarningAndNoDoubt(t *testing.T) {
 		"Stone,Carat,Treatment\nRuby,1,F1": "", "Stone,Carat,Treatment\nRuby,1,H(c)": "",
 		"Name,Metal,Stone,Treatment\nRing,14K,Emerald,F1": "O", "Name,Metal,Stone,Treatment\nRing,14K,Ruby,H(b)": "H",
 	} {
-		l := readVersion4(t, list)
+		l := mustReadMapped(t, list)
 		if got := treatmentCodesOf(l); got != want || (l.Tally.Doubtful+l.Preview.BadCount == 0) != (want != "") {
 			t.Errorf("%q: got %s", list, outcomeOf(l))
 		}
@@ -51,7 +51,7 @@ func TestNoHeatIsUntreatedOnlyIfConfirmed(t *testing.T) {
 		"Name,Metal,Stone,Treatment\nRing,14K,Ruby,No heat":                            "N",
 	} {
 		for answer, want := range map[string]string{"": "", dialog.UnknownAnswer: "", "untreated": confirmed} {
-			l := readVersion4(t, list, dialog.KeyNoHeat+"="+answer)
+			l := mustReadMapped(t, list, dialog.KeyNoHeat+"="+answer)
 			asked := strings.Count(outcomeOf(l), "asks:"+dialog.KeyNoHeat)
 			for _, c := range l.Preview.Causes {
 				if c.Key == dialog.KeyNoHeat {
@@ -68,7 +68,7 @@ func TestNoHeatIsUntreatedOnlyIfConfirmed(t *testing.T) {
 		"Stone,Carat,Treatment\nRuby,1,No heat?", "Stone,Carat,Treatment\nRuby,1,\"No heat, enhanced\"",
 		"Name,Metal,Stone,Treatment\nOiled emerald ring,14K,Emerald,No heat",
 	} {
-		if l := readVersion4(t, list, dialog.KeyNoHeat+"=untreated"); strings.Contains(treatmentCodesOf(l), "N") {
+		if l := mustReadMapped(t, list, dialog.KeyNoHeat+"=untreated"); strings.Contains(treatmentCodesOf(l), "N") {
 			t.Errorf("%q: got %s", list, outcomeOf(l))
 		}
 	}
@@ -78,11 +78,11 @@ func TestAdviceKeepsTreatments(t *testing.T) {
 	t.Parallel()
 	for cell, want := range map[string]string{"F1": "F", "H(c)": "H", "unheated?": ""} {
 		list := "Stone,Carat,Treatment\nEmerald,1,F1\nSpinel,1," + cell
-		causes := readVersion4(t, list).Preview.Causes
+		causes := mustReadMapped(t, list).Preview.Causes
 		if len(causes) != 1 || slices.Contains(causes[0].Choices, "none") {
 			t.Fatalf("%s: asks %+v", cell, causes)
 		}
-		l := readVersion4(t, list, causes[0].Key+"="+causes[0].Choices[0])
+		l := mustReadMapped(t, list, causes[0].Key+"="+causes[0].Choices[0])
 		if got := treatmentCodesOf(l); got != "O,"+want || l.Preview.BadCount > 0 {
 			t.Errorf("%s: got %s: %s", cell, got, outcomeOf(l))
 		}

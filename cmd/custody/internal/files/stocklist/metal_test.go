@@ -167,7 +167,7 @@ func TestWorkbookWithUnitsInFormatsEqualsText(t *testing.T) {
 }
 
 func TestBareFinenessIsShownAsRead(t *testing.T) {
-	l := readVersion4(t, "Item,Metal,Fineness,Gross weight (g)\nBar,Gold,\"999,9\",1\nBar,Gold,999.9,2\nBar,Silver,999‰,3")
+	l := mustReadMapped(t, "Item,Metal,Fineness,Gross weight (g)\nBar,Gold,\"999,9\",1\nBar,Gold,999.9,2\nBar,Silver,999‰,3")
 	const want = "[{999,9 fineness 999.9} {999.9 fineness 999.9} {999‰ fineness 999}]"
 	if got := fmt.Sprint(l.MappedColumns()[2].Samples); got != want {
 		t.Errorf("got %s, want %s", got, want)

@@ -87,7 +87,7 @@ func TestTodaysReadingIsNoMisreading(t *testing.T) {
 // Release 0.8.0 recorded this row as pure silver, and stored the hash of its cells.
 func TestRowWithThousandthsCountsAsReworded(t *testing.T) {
 	for metal, isSame := range map[string]bool{"800/1000 silver": false, "800 silver": true, "Pt900/850": true} {
-		for row := range readVersion4(t, "SKU,Name,Metal\nR-1,Band,"+metal).Rows() {
+		for row := range mustReadMapped(t, "SKU,Name,Metal\nR-1,Band,"+metal).Rows() {
 			if stored := readout.HashOfSet([]string{"Band", metal}); (row.Wording.Materials == stored) != isSame {
 				t.Errorf("%s: the hash is %s, and the stored one %s", metal, row.Wording.Materials, stored)
 			}

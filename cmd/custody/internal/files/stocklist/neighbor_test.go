@@ -165,7 +165,7 @@ func TestNoWordBesideAPreciousMaterialIsSkipped(t *testing.T) {
 					list = append(list, fmt.Sprintf("S-%d,"+c.row, i, text))
 				}
 				var plain *readout.Row
-				for row := range readVersion4(t, strings.Join(list, "\n"), "rows="+c.kind).Rows() {
+				for row := range mustReadMapped(t, strings.Join(list, "\n"), "rows="+c.kind).Rows() {
 					if row.Line == 2 {
 						plain = row
 					}

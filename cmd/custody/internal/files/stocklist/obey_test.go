@@ -12,19 +12,14 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
-	"github.com/custodyledger/custodyledger/ledger"
 )
 
 // All lists in this file are made up.
 
-// readVersion4 is readMapped under rules that know where goods were farmed or grown.
-func readVersion4(t *testing.T, list string, changes ...string) *List {
+// mustReadMapped is readMapped for a list that must be readable.
+func mustReadMapped(t *testing.T, list string, changes ...string) *List {
 	t.Helper()
 	l, err := readMapped(list, changes...)
-	if err == nil {
-		l.RulesVersion = func() uint32 { return ledger.RulesVersion4 }
-		l, err = l.Read(l.answers)
-	}
 	if err != nil {
 		t.Fatalf("%.200q: %v", list, err)
 	}
@@ -71,7 +66,7 @@ func TestGuessesYieldToWhatWasConfirmed(t *testing.T) {
 			"R piece: gold 585 ?; natural sapphire ? | S piece: gold 585 ?; natural aquamarine ? | T piece: gold 585 ?; natural turquoise ?"},
 		{"SKU,Name,Metal\nR,Aqua enamel ring,14K", "", "R piece: gold 585 ?; other material ?"},
 	} {
-		l := readVersion4(t, c[0], strings.FieldsFunc(c[1], func(r rune) bool { return r == ';' })...)
+		l := mustReadMapped(t, c[0], strings.FieldsFunc(c[1], func(r rune) bool { return r == ';' })...)
 		if got := outcomeOf(l); !strings.Contains(got, c[2]) {
 			t.Errorf("%q\n got  %s\n want %s", c[0], got, c[2])
 		}
@@ -93,13 +88,13 @@ func TestOneAnswerKeepsAColumnOfFacts(t *testing.T) {
 		{"SKU,Stone,Carat,Notes\nA,Sapphire,1,H\nB,Ruby,2,H", "none", "natural ruby"},
 	} {
 		// The list has one question for both rows, and neither row is sure without its answer.
-		l := readVersion4(t, c.list, "origin-is=mined")
+		l := mustReadMapped(t, c.list, "origin-is=mined")
 		asked := slices.DeleteFunc(l.Preview.Causes, func(q *readout.Cause) bool { return !strings.Contains(q.Key, " under ") })
 		if len(asked) != 1 || asked[0].Lines != 2 || l.Tally.Doubtful+l.Preview.BadCount != 2 {
 			t.Errorf("%q has %d questions, and is read as %s", c.list, len(asked), factsOf(l))
 			continue
 		}
-		l = readVersion4(t, c.list, "origin-is=mined", asked[0].Key+"="+c.answer)
+		l = mustReadMapped(t, c.list, "origin-is=mined", asked[0].Key+"="+c.answer)
 		if got := factsOf(l); !strings.Contains(got, c.want) || strings.Contains(got, "#unused") || l.Preview.BadCount > 0 {
 			t.Errorf("%q with %s\n got  %s\n want %s", c.list, c.answer, got, c.want)
 		}
@@ -122,7 +117,7 @@ func TestTypedAnswerReplacesTheWholeProposal(t *testing.T) {
 func TestAnEditChoosesWhatTheRowIs(t *testing.T) {
 	t.Parallel()
 	for _, rows := range []dialog.RowKind{dialog.Mixed, dialog.Pieces, dialog.Stones} {
-		l := readVersion4(t, "SKU,Title\nL-1,Teal Sapphire 1.25 ct\nL-2,Glass-clear Topaz 2.10 ct\nL-3,Citrine Lot 50 ct size 0.50-1.00 ct",
+		l := mustReadMapped(t, "SKU,Title\nL-1,Teal Sapphire 1.25 ct\nL-2,Glass-clear Topaz 2.10 ct\nL-3,Citrine Lot 50 ct size 0.50-1.00 ct",
 			dialog.KeyRows+"="+string(rows))
 		if len(l.Entries) != 3 {
 			t.Fatalf("%s: %d of 3 rows can be edited", rows, len(l.Entries))

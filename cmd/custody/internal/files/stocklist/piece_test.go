@@ -2,12 +2,10 @@ package stocklist
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -220,20 +218,6 @@ func TestPurchases(t *testing.T) {
 		return
 	}
 	t.Error("no row was read")
-}
-
-// On older rules, only a row with something unknown is refused.
-func TestOlderRules(t *testing.T) {
-	answers := dialog.Answers{dialog.KeyNature: "natural"}
-	file, err := Open("list.csv", []byte("SKU,Metal,Gross Wt (g),Dia Wt,Dia Pcs\nR-1,14K,3,1,1\nR-2,14K,3,,1"), answers)
-	if err != nil {
-		t.Fatal(err)
-	}
-	file.NeedVersion3 = func() error { return errors.New("vote for version 3") }
-	l, err := file.Read(answers)
-	if err != nil || !strings.HasPrefix(goodsOf(l), "R-1") || len(l.Preview.Bad) != 1 || !strings.Contains(l.Preview.Bad[0].Error(), "vote for version 3") {
-		t.Fatalf("got %v, %v", l.Preview.Bad, err)
-	}
 }
 
 // FuzzGoods checks that every good row passes the ledger's rules, and is counted in the preview.

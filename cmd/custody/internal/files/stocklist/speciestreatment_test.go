@@ -31,7 +31,7 @@ func TestTreatmentsAreReadBySpecies(t *testing.T) {
 		{"Topaz", "C", "C"}, {"Topaz", "R", "R"}, {"Topaz", "I, R", "I+R"}, {"Opal", "F", "F"}, {"Ruby", "FH", "FH"},
 	} {
 		for _, list := range listsOfOneStone(c.stone, c.cell) {
-			l := readVersion4(t, list)
+			l := mustReadMapped(t, list)
 			if got := treatmentCodesOf(l); got != c.want || l.Tally.Doubtful+l.Preview.BadCount > 0 || isComposite(l) {
 				t.Errorf("%q: got %s, want %s: %s", list, got, c.want, outcomeOf(l))
 			}
@@ -49,14 +49,14 @@ func TestCodeWithSeveralMeaningsIsAQuestion(t *testing.T) {
 		{"Ruby", "TE3", "H"}, {"Spinel", "Significant", "H"},
 	} {
 		for _, list := range listsOfOneStone(c.stone, c.cell) {
-			l := readVersion4(t, list)
+			l := mustReadMapped(t, list)
 			if got := treatmentCodesOf(l); got != "" || l.Tally.Doubtful+l.Preview.BadCount != 1 || len(l.Preview.Causes) != 1 {
 				t.Errorf("%q: got %s with %d questions: %s", list, got, len(l.Preview.Causes), outcomeOf(l))
 				continue
 			}
 			q := l.Preview.Causes[0]
 			for i, choice := range q.Choices {
-				l = readVersion4(t, list, q.Key+"="+choice)
+				l = mustReadMapped(t, list, q.Key+"="+choice)
 				if l.Tally.Doubtful+l.Preview.BadCount > 0 && choice != dialog.UnknownAnswer || i == 0 && treatmentCodesOf(l) != c.proposed {
 					t.Errorf("%q as %s: got %s: %s", list, choice, treatmentCodesOf(l), outcomeOf(l))
 				}
@@ -71,11 +71,11 @@ func TestCodeWithSeveralMeaningsIsAQuestion(t *testing.T) {
 func TestAnswerAboutACodeHoldsForOneSpecies(t *testing.T) {
 	t.Parallel()
 	const list = "Stone,Carat,Treatment\nJadeite,1,C\nTopaz,1,C\nJadeite,2,C"
-	causes := readVersion4(t, list).Preview.Causes
+	causes := mustReadMapped(t, list).Preview.Causes
 	if len(causes) != 1 || causes[0].Lines != 2 {
 		t.Fatalf("asks %+v", causes)
 	}
-	if got := treatmentCodesOf(readVersion4(t, list, causes[0].Key+"=dyed")); got != "D,C,D" {
+	if got := treatmentCodesOf(mustReadMapped(t, list, causes[0].Key+"=dyed")); got != "D,C,D" {
 		t.Errorf("got %s", got)
 	}
 }
@@ -93,14 +93,14 @@ func TestOnlyGlassMakesAComposite(t *testing.T) {
 		"Name,Carat\nFilled ruby,1":                              false,
 		"Name,Metal,Stone\nRing,14K,fracture filled sapphire":    false,
 	} {
-		l := readVersion4(t, list)
+		l := mustReadMapped(t, list)
 		if isComposite(l) != want || (l.Preview.BadCount == 0) != want {
 			t.Errorf("%q: got %s", list, outcomeOf(l))
 		}
 		if want || len(l.Preview.Causes) == 0 {
 			continue
 		}
-		l = readVersion4(t, list, l.Preview.Causes[0].Key+"=flux healed")
+		l = mustReadMapped(t, list, l.Preview.Causes[0].Key+"=flux healed")
 		if treatmentCodesOf(l) != "FH" || l.Tally.Doubtful+l.Preview.BadCount > 0 {
 			t.Errorf("%q as flux healed: got %s", list, outcomeOf(l))
 		}
@@ -109,7 +109,7 @@ func TestOnlyGlassMakesAComposite(t *testing.T) {
 
 func TestTreatmentOfTheWholeListIsReadBySpecies(t *testing.T) {
 	t.Parallel()
-	l := readVersion4(t, "Stone,Carat\nJadeite,1\nPearl cultured,1", dialog.KeyListTreatment+"=B+C")
+	l := mustReadMapped(t, "Stone,Carat\nJadeite,1\nPearl cultured,1", dialog.KeyListTreatment+"=B+C")
 	if got := treatmentCodesOf(l); got != "B+D+I,B+C" {
 		t.Errorf("got %s: %s", got, outcomeOf(l))
 	}
@@ -118,7 +118,7 @@ func TestTreatmentOfTheWholeListIsReadBySpecies(t *testing.T) {
 // The question stands beside its rows, where the browser shows it after the columns were confirmed.
 func TestNoHeatIsAskedBesideItsRows(t *testing.T) {
 	t.Parallel()
-	p := readVersion4(t, "Stone,Carat,Treatment\nSapphire,1,No heat\nRuby,1,Unheated").Preview
+	p := mustReadMapped(t, "Stone,Carat,Treatment\nSapphire,1,No heat\nRuby,1,Unheated").Preview
 	if len(p.Causes) != 1 || p.Causes[0].Key != dialog.KeyNoHeat || p.Causes[0].Lines != 2 ||
 		slices.ContainsFunc(p.Questions, func(q *dialog.Question) bool { return q.Key == dialog.KeyNoHeat }) {
 		t.Errorf("asks %+v and %+v", p.Causes, p.Questions)
@@ -132,11 +132,11 @@ func TestJadeInANameIsTheJadeiteOfItsRow(t *testing.T) {
 		"Name,Stone,Stone ct,Metal\nJade pendant,Nephrite,10,14K gold": "piece: gold 585 ?; natural nephrite 10.00 ct",
 		"Name,Stone,Carat\nJade cabochon,Jadeite,5":                    "single 1 natural jadeite",
 	} {
-		if got := outcomeOf(readVersion4(t, list)); got != want {
+		if got := outcomeOf(mustReadMapped(t, list)); got != want {
 			t.Errorf("%q: got %s", list, got)
 		}
 	}
-	if l := readVersion4(t, "Name,Stone,Metal\nNephrite pendant,Jadeite,14K gold"); l.Tally.Doubtful != 1 {
+	if l := mustReadMapped(t, "Name,Stone,Metal\nNephrite pendant,Jadeite,14K gold"); l.Tally.Doubtful != 1 {
 		t.Errorf("two kinds of jade: got %s", outcomeOf(l))
 	}
 }
@@ -144,12 +144,12 @@ func TestJadeInANameIsTheJadeiteOfItsRow(t *testing.T) {
 func TestMarkIsAboutItsOwnColumn(t *testing.T) {
 	t.Parallel()
 	for _, mark := range []string{"✓", "✔️", "☑", "x", "✗", "●"} {
-		plated := readVersion4(t, "Name,Metal,Fineness,Gross weight (g),Plated\nHoops,Gold,750,3,"+mark)
+		plated := mustReadMapped(t, "Name,Metal,Fineness,Gross weight (g),Plated\nHoops,Gold,750,3,"+mark)
 		if plated.Tally.Doubtful != 1 {
 			t.Errorf("%s under Plated: got %s", mark, outcomeOf(plated))
 		}
 		for _, list := range []string{"Stone,Carat,Heated,Unheated\nRuby,1,%s,", "Stone,Metal,Heated,Unheated\nRuby,14K gold,%s,"} {
-			l := readVersion4(t, fmt.Sprintf(list, mark), "column.3=treatment", "column.4=treatment", "treatment:Unheated=untreated")
+			l := mustReadMapped(t, fmt.Sprintf(list, mark), "column.3=treatment", "column.4=treatment", "treatment:Unheated=untreated")
 			isAskedOfColumn := len(l.Preview.Causes) == 1 && l.Preview.Causes[0].Key == "treatment:Heated"
 			if got := treatmentCodesOf(l); got != "H" && (got != "" || !isAskedOfColumn) {
 				t.Errorf("%s in %q: got %s: %s", mark, list, got, outcomeOf(l))
@@ -162,7 +162,7 @@ func TestMarkIsAboutItsOwnColumn(t *testing.T) {
 func TestUnansweredNoHeatDecidesNothing(t *testing.T) {
 	t.Parallel()
 	for answer, want := range map[string]bool{"": false, dialog.UnknownAnswer: true, "untreated": true} {
-		for row := range readVersion4(t, "Name,Metal,Stone,Treatment\nRing,14K,Ruby,no heat", dialog.KeyNoHeat+"="+answer).Rows() {
+		for row := range mustReadMapped(t, "Name,Metal,Stone,Treatment\nRing,14K,Ruby,no heat", dialog.KeyNoHeat+"="+answer).Rows() {
 			if got := slices.Contains(row.Speaks, readout.Treatments); got != want {
 				t.Errorf("with the answer %q, the row decides its treatment: %t", answer, got)
 			}

@@ -15,7 +15,7 @@ import (
 func checkOutcomes(t *testing.T, cases [][3]string) {
 	t.Helper()
 	for _, c := range cases {
-		l := readVersion4(t, c[0], strings.FieldsFunc(c[1], func(r rune) bool { return r == ';' })...)
+		l := mustReadMapped(t, c[0], strings.FieldsFunc(c[1], func(r rune) bool { return r == ';' })...)
 		if got, _, _ := strings.Cut(outcomeOf(l), " asks:"); got != c[2] {
 			t.Errorf("%q with %s\n got  %s\n want %s", c[0], c[1], got, c[2])
 		}
@@ -88,7 +88,7 @@ func TestTreatedStonesStayDoubtfulUntilTheTreatmentIsNamed(t *testing.T) {
 	} {
 		for _, cell := range []string{"Treated", "Yes"} {
 			for answer, wantDoubtful := range map[string]int{"": 1, dialog.UnknownAnswer: 1, "heated": 0} {
-				l := readVersion4(t, list+cell, "treatment:"+cell+"="+answer)
+				l := mustReadMapped(t, list+cell, "treatment:"+cell+"="+answer)
 				if l.Tally.Doubtful != wantDoubtful {
 					t.Errorf("%q with the answer %q: got %s", list+cell, answer, factsOf(l))
 				}
@@ -120,7 +120,7 @@ func TestCountOfCenterStoneIsAnAssumption(t *testing.T) {
 		"Name,Qty,Metal,Center Stone\nRing,1,14K,Ruby":                      true,
 		"Name,Qty,Metal,Center Stone,Center Stone Count\nRing,1,14K,Ruby,1": false,
 	} {
-		assumed := readVersion4(t, list).Preview.Assumptions
+		assumed := mustReadMapped(t, list).Preview.Assumptions
 		if got := slices.ContainsFunc(assumed, func(a readout.Assumption) bool { return a.About == "pieces" }); got != want {
 			t.Errorf("%q: got %+v", list, assumed)
 		}
@@ -129,7 +129,7 @@ func TestCountOfCenterStoneIsAnAssumption(t *testing.T) {
 
 func TestRivalWeightsNameEachOther(t *testing.T) {
 	t.Parallel()
-	l := readVersion4(t, "Name,Metal,First (g),Second (g)\nRing,14K,3,4", "column.3=metal-weight", "column.4=metal-weight", "unit.3=g", "unit.4=g")
+	l := mustReadMapped(t, "Name,Metal,First (g),Second (g)\nRing,14K,3,4", "column.3=metal-weight", "column.4=metal-weight", "unit.3=g", "unit.4=g")
 	if got := outcomeOf(l); got != "piece: gold 585 ? #competing" {
 		t.Errorf("got %s", got)
 	}
@@ -237,7 +237,7 @@ func TestTownDoesNotHideItsCountry(t *testing.T) {
 		"Kafubu, Zambia": "ZM", "Zambia (Kafubu)": "ZM", "Kafubu mine, Zambia": "ZM",
 		"Russa, Zambia": "", "Probably, Zambia": "", "Kafubu?, Zambia": "", "Atlanta, Georgia": "", "Ontario, CA": "", "Zambia, Kafubu, Brazl": "",
 	} {
-		l := readVersion4(t, "Stone,Carat,Origin\nEmerald,1,\""+cell+"\"", "rows=stones")
+		l := mustReadMapped(t, "Stone,Carat,Origin\nEmerald,1,\""+cell+"\"", "rows=stones")
 		var got []string
 		for row := range l.Rows() {
 			got = row.Register.Origin[0].Countries
