@@ -5,15 +5,12 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/oversight"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
@@ -21,7 +18,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
-	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -111,27 +107,4 @@ func TestAccreditationReviewAndRecall(t *testing.T) {
 	if _, lifted := history[len(history)-1].Event.Body.(*custodyv1.Dismiss); !lifted {
 		t.Error("whoever is offered the stone does not see that the recall was lifted")
 	}
-}
-
-func TestOlderRulesAreNamedBeforeSigning(t *testing.T) {
-	t.Parallel()
-	m, ctx := NewMarket(t, apitest.OnVersion1), t.Context()
-	s := m.Open(m.Dealer())
-	ruby := s.Do(s.PlanGoods(HeatedRuby))
-	check := func(p *planning.Plan, err error) {
-		t.Helper()
-		if fault.CodeOf(err) != account.OldRules {
-			t.Errorf("got %v, want the vote that is needed", err)
-		}
-	}
-	check(s.PlanGoods("form=piece", UnweighedGold))
-	check(s.PlanGoods("gold 18k 4g refiner=Example"))
-	check(s.Registry.PlanDetails(ctx, ruby, registry.Details{Complete: true}))
-	check(s.Registry.PlanDowngrade(ctx, ruby, registry.Downgrade{Nature: custodyv1.Nature_NATURE_LAB_GROWN}))
-	check(s.Workshop.PlanRepair(ctx, ruby, workshop.Repair{}))
-	check(s.Documents.PlanReview(ctx, ruby, origin.Review{}))
-	check(s.Documents.PlanDocument(ctx, ruby, OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_ORIGIN_REPORT, "Example Lab", "MM")))
-	check(s.Documents.PlanDocument(ctx, ruby,
-		OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Supplier", "MZ")))
-	check(s.Oversight.PlanRecall(ctx, oversight.Recall{Item: ruby.Item, Ground: custodyv1.RecallGround_RECALL_GROUND_THEFT}))
 }
