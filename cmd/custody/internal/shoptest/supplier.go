@@ -78,7 +78,7 @@ func (s *Shop) RecordAnswer(a *origin.Answer, err error) *origin.Answer {
 	return Must(a, s.Supplier.CommitAnswer(context.Background(), Must(a, err), false))
 }
 
-// NewBuyer returns a market on rules version 3 with one shop.
+// NewBuyer returns a market with one shop.
 func NewBuyer(t *testing.T, edits ...func(*ledger.Genesis)) (Market, *Shop) {
 	m := NewMarket(t, edits...)
 	return m, m.Open(m.Dealer())

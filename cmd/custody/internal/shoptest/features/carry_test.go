@@ -181,23 +181,15 @@ func TestExpiredDocument(t *testing.T) {
 
 func TestVoidedSale(t *testing.T) {
 	suitetest.NeedLong(t)
-	t.Parallel()
-	for left, version := range []func(*ledger.Genesis){ledgertest.OnVersion4, ledgertest.OnVersion3} {
-		t.Run(fmt.Sprint(left), func(t *testing.T) {
-			j := newJoiner(t, version)
-			stone := j.old.Do(j.old.Retail.PlanSale(t.Context(), j.old.Stone("V"), bt.Order))
-			p := bt.Must(j.old.StartPlan(t.Context(), stone))
-			p.SetBody(&custodyv1.Reenter{Item: p.Ref(), Identity: custodyv1.Identity_IDENTITY_STATED, NeverLeft: true})
-			j.old.Do(p, nil)
-			if left > 0 {
-				bt.WantEqual(t, "nothing can move", fault.CodeOf(j.plan().Commit(t.Context())), transfer.CannotCarry)
-			}
-			j.old.Stone("W")
-			bt.WantEqual(t, "left behind", len(j.carry().LeftBehind), left)
-			bt.WantEqual(t, "sales", len(bt.Must(j.member.Lineage.Trades(book.Sales))), 0)
-			bt.WantEqual(t, "usable in the old profile", j.old.CheckNotCarried(stone.Item) == nil, left == 1)
-		})
-	}
+	j := newJoiner(t)
+	stone := j.old.Do(j.old.Retail.PlanSale(t.Context(), j.old.Stone("V"), bt.Order))
+	p := bt.Must(j.old.StartPlan(t.Context(), stone))
+	p.SetBody(&custodyv1.Reenter{Item: p.Ref(), Identity: custodyv1.Identity_IDENTITY_STATED, NeverLeft: true})
+	j.old.Do(p, nil)
+	j.old.Stone("W")
+	bt.WantEqual(t, "left behind", len(j.carry().LeftBehind), 0)
+	bt.WantEqual(t, "sales", len(bt.Must(j.member.Lineage.Trades(book.Sales))), 0)
+	bt.WantEqual(t, "usable in the old profile", j.old.CheckNotCarried(stone.Item) == nil, false)
 }
 
 func TestNumbersInUse(t *testing.T) {
@@ -330,14 +322,14 @@ func TestCorrectedAndAmendedLots(t *testing.T) {
 }
 
 func TestLoweredKaratMovesWithTheShop(t *testing.T) {
-	j := newJoiner(t, ledgertest.OnVersion4) // on which only the book has the fix
+	j := newJoiner(t)
 	b := &bench{j.old, t, j.market}
 	b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Less: mass("0.2g")})
 	b.takeBack()
-	bt.Must(fix(j.old, b.item("R"), set("1.material=gold 14k")))
-	b.tells("R", "4000 4000/585")
+	b.keepsFineness("R", "5850")
 	j.carry()
 	b.Shop = j.member
-	b.tells("R", "4000 4000/585")
+	b.tells("R", "4000 4000/750")
+	b.warnsOf("R", "5850")
 }

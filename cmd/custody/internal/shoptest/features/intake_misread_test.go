@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/certificate"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/papers"
@@ -23,7 +24,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -53,12 +53,25 @@ func (s store) importsMisread(rows ...string) {
 // settles returns how many warnings of each code the step had.
 func (s store) settles(request registry.Misread) map[fault.Code]int {
 	defer s.Fresh()
-	plan := func() (*planning.Batch, error) { return s.Registry.PlanMisread(s.t.Context(), request) }
+	plan := func() (*planning.Batch, error) { return s.Proposals.PlanMisread(s.t.Context(), request) }
 	counts := map[fault.Code]int{}
 	for _, w := range Must(s.Outbox.Execute(s.t.Context(), outbox.Operation{Plan: plan, Decide: outbox.AcceptAll})).Warnings {
 		counts[w.Code]++
 	}
 	return counts
+}
+
+// keepsOrigin has the book say that a misread origin is unknown, as earlier releases did.
+func (s store) keepsOrigin(number string) {
+	item := s.item(number).ID
+	c := book.Correction{Change: Must(s.Unrecorded.Misreadings())[item][0].Change, Size: s.Synced()}
+	(&bench{s.Shop, s.t, s.m}).runBatch(planning.OfNotes("Keep it?", "Kept it.", c.Note(item)), nil)
+}
+
+func wantIndiaInDoubt(t *testing.T, c *certificate.Certificate) {
+	t.Helper()
+	WantText(t, c.Origin, "India", "disputed")
+	WantText(t, strings.Join(c.Warnings, " "), "India")
 }
 
 func (s store) isWarnedOfMisreading() bool {
@@ -71,47 +84,52 @@ func (s store) recordedOrigin(number string) string {
 
 func TestMisreadOriginsAreCorrectedInOneStep(t *testing.T) {
 	suitetest.NeedLong(t)
-	s, ctx := newStore(t, ledgertest.OnVersion4), t.Context() // which cannot amend sold goods
+	s, ctx := newStore(t), t.Context()
 	s.importsMisread("C-1,3", "N-1,1", "sent,1", "true,1", "given,1")
 	sold := s.order(1, 1)
 	buyer := s.m.Trader("North Gems")
-	buyer.AcceptAll(s.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: s.item("sent").ID}))
+	sent := s.item("sent").ID
+	buyer.AcceptAll(s.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: sent}))
 
 	WantEqual(t, "warned", s.isWarnedOfMisreading(), true)
 	WantEqual(t, "concern", s.item("N-1").Concerns.Has(summary.OriginMisread), true)
-	WantEqual(t, "India on the certificate", strings.Contains(s.certificate(s.item("N-1").ID).Origin, "India"), false)
+	wantIndiaInDoubt(t, s.certificate(s.item("N-1").ID))
 
 	s.settles(registry.Misread{Items: []ledger.ItemID{s.item("true").ID}, Right: true})
 	got := s.settles(registry.Misread{})
-	WantEqual(t, "amended, kept, buyers", [3]int{got[registry.OriginAmended], got[registry.KeptInBook], got[registry.TellBuyer]}, [3]int{2, 2, 2})
+	WantEqual(t, "amended or proposed, customers", [2]int{got[registry.OriginAmended], got[registry.TellBuyer]}, [2]int{4, 1})
+	buyer.Fresh()
+	adoption := func() (*planning.Batch, error) {
+		return buyer.Proposals.PlanAdopt(ctx, Must(buyer.Proposals.Waiting())[0].ID)
+	}
+	Must(buyer.Outbox.Execute(ctx, outbox.Operation{Plan: adoption, Decide: outbox.AcceptAll}))
+	WantEqual(t, "the buyer's record", valuesOf(buyer, stock.Target{Item: sent})["2.origin"], "")
 	WantEqual(t, "India is listed by the rules", got[registry.OriginStays], 0)
 	for number, want := range map[string]string{"C-1": "", "N-1": "", "true": "India", "given": "India"} {
 		WantEqual(t, number, s.recordedOrigin(number), want)
 		WantEqual(t, "concerns of "+number, len(s.item(number).Concerns.Filter(summary.Concern.Corrects)), 0)
 	}
 	WantEqual(t, "warned", s.isWarnedOfMisreading(), false)
-	_, err := s.Registry.PlanMisread(ctx, registry.Misread{})
+	_, err := s.Proposals.PlanMisread(ctx, registry.Misread{})
 	WantEqual(t, "again", fault.CodeOf(err), registry.NothingToFix)
 
 	c := s.certificate(sold)
-	WantEqual(t, "India on the certificate", strings.Contains(c.Origin, "India"), false)
-	WantText(t, strings.Join(c.Warnings, " "), "recorded: India", "QR")
-	isToCall := func(n stock.Notice) bool { return n.ID == sold && n.Kind == stock.ToCall }
-	WantEqual(t, "customer to call", slices.ContainsFunc(Must(s.Stock.Inbox()), isToCall), true)
+	WantText(t, c.Origin, "the diamond (the record also names India) and the gold is not known")
+	WantEqual(t, "record of the sold one", valuesOf(s.Shop, stock.Target{Item: sold})["2.origin"], "")
 
 	other := s.m.OtherComputer(s.Shop)
 	s.m.SyncBooks(s.Shop, other)
-	WantEqual(t, "corrections on the other computer", len(Must(other.Book.Corrections())), 3)
+	WantEqual(t, "corrections on the other computer", len(Must(other.Book.Corrections())), 1)
 	WantEqual(t, "misread on the other computer", len(Must(other.Fresh().Unrecorded.Misreadings())), 0)
 }
 
 func TestPapersGiveACorrectionThatTheBookKeeps(t *testing.T) {
 	suitetest.NeedLong(t)
-	s, ctx := newStore(t, ledgertest.OnVersion3), t.Context() // which has no amendments
+	s, ctx := newStore(t), t.Context()
 	s.importsMisread("C-1,2")
 	gaps := func() string { return book.JSONText(Must(s.Supplier.Gaps(""))) }
 	WantEqual(t, "asked before", strings.Contains(gaps(), `"material":"diamond"`), false)
-	WantEqual(t, "kept", s.settles(registry.Misread{})[registry.KeptInBook], 1)
+	s.keepsOrigin("C-1")
 	WantEqual(t, "asked after", strings.Contains(gaps(), `"material":"diamond"`), true)
 
 	sold := s.order(1, 1)
@@ -119,10 +137,10 @@ func TestPapersGiveACorrectionThatTheBookKeeps(t *testing.T) {
 	WantEqual(t, "record", s.recordedOrigin("C-1"), "India")
 	WantEqual(t, "concern of the lot's rest", item.Concerns.Has(summary.CorrectedInBook), true)
 	WantEqual(t, "notices", len(Must(s.Stock.Inbox())), 0) // this buyer got the correction
-	WantEqual(t, "India on the certificate", strings.Contains(s.certificate(sold).Origin, "India"), false)
+	wantIndiaInDoubt(t, s.certificate(sold))
 
 	product := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: s.terms()})).Products[0]
-	WantEqual(t, "India in the web shop", strings.Contains(product.Origin, "India"), false)
+	WantText(t, product.Origin, "India", "disputed")
 	WantText(t, product.Text, "recorded: India")
 
 	labels, _, err := s.Papers.Labels(ctx, papers.LabelsRequest{Items: []ledger.ItemID{item.ID}, LinkTerms: s.terms()})
@@ -159,41 +177,29 @@ func TestMisreadGoodsOnOfferWait(t *testing.T) {
 	d := Must(s.Fresh().Papers.Declare(ctx, papers.DeclareRequest{Items: []ledger.ItemID{s.item("N-3").ID}}))
 	WantEqual(t, "advice", d.Advice[0].Code, papers.RecordMisread)
 	got := s.settles(registry.Misread{})
-	WantEqual(t, "amended, waiting, kept, to tell",
-		[4]int{got[registry.OriginAmended], got[registry.OriginWaits], got[registry.KeptInBook], got[registry.TellBuyer]}, [4]int{1, 2, 0, 2})
-	_, err := s.Registry.PlanMisread(ctx, registry.Misread{Items: []ledger.ItemID{withdrawn}})
+	WantEqual(t, "amended, waiting, to tell",
+		[3]int{got[registry.OriginAmended], got[registry.OriginWaits], got[registry.TellBuyer]}, [3]int{1, 2, 2})
+	_, err := s.Proposals.PlanMisread(ctx, registry.Misread{Items: []ledger.ItemID{withdrawn}})
 	WantEqual(t, "by itself", fault.CodeOf(err), registry.OriginWaits)
 	WantEqual(t, "kept", len(Must(s.Book.Corrections())), 0)
 
 	s.Do(s.Shipping.PlanWithdrawal(ctx, stock.Target{Item: withdrawn}))
 	buyer.AcceptAll(shipment)
 	got = s.settles(registry.Misread{})
-	WantEqual(t, "amended, kept, to tell", [3]int{got[registry.OriginAmended], got[registry.KeptInBook], got[registry.TellBuyer]}, [3]int{1, 1, 1})
+	WantEqual(t, "amended or proposed", got[registry.OriginAmended], 2)
+	WantEqual(t, "proposals", len(Must(buyer.Fresh().Proposals.Waiting())), 1)
+	WantEqual(t, "warned while the buyer decides", s.isWarnedOfMisreading(), false)
 	WantEqual(t, "record", s.recordedOrigin("N-1"), "")
 	WantEqual(t, "section of the sold one", s.inboxSection(accepted), stock.ToCall)
 	Must(0, s.Stock.MarkHandled(accepted))
 	WantEqual(t, "section once told", s.inboxSection(accepted), "")
 }
 
-func TestKeptCorrectionIsAmendedOnceItCanBe(t *testing.T) {
-	suitetest.NeedLong(t)
-	s := newStore(t, ledgertest.OnVersion4) // which cannot amend sold goods
-	s.importsMisread("C-1,1")
-	s.order(1, 1)
-	WantEqual(t, "kept", s.settles(registry.Misread{})[registry.KeptInBook], 1)
-	WantEqual(t, "warned", s.isWarnedOfMisreading(), false)
-	s.order(2, -1)
-	WantEqual(t, "warned after the return", s.isWarnedOfMisreading(), true)
-	WantEqual(t, "amended", s.settles(registry.Misread{})[registry.OriginAmended], 1)
-	WantEqual(t, "record", s.recordedOrigin("C-1"), "")
-	WantEqual(t, "warned at the end", s.isWarnedOfMisreading(), false)
-}
-
 func TestMemberWhoBuysCorrectedGoodsIsListed(t *testing.T) {
 	suitetest.NeedLong(t)
-	s, ctx := newStore(t, ledgertest.OnVersion3), t.Context()
+	s, ctx := newStore(t), t.Context()
 	s.importsMisread("N-1,1")
-	s.settles(registry.Misread{})
+	s.keepsOrigin("N-1")
 	buyer, item := s.m.Trader("North Gems"), s.item("N-1").ID
 	WantEqual(t, "section in stock", s.inboxSection(item), "")
 	isWarning := func(w business.Warning) bool { return w.Concern != nil && w.Concern.Corrects() }

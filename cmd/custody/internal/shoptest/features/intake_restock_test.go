@@ -39,7 +39,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -259,16 +258,6 @@ func TestNextListPartByPart(t *testing.T) {
 	WantEqual(t, "notes after undo", notesSayGrown(), false)
 }
 
-func TestCorrectionsOnOlderRules(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion3)
-	const list = "SKU,Name,Metal,Stones,Qty\nP-1,Ring,%s gold,,1\nP-2,Ring,14K gold,%s diamond,1\n"
-	s.imports(fmt.Sprintf(list, "14K", "natural"))
-	r := s.imports(fmt.Sprintf(list, "10K", "lab grown"), stockimport.Correction)
-	if r.Corrected != 1 || len(r.NotCorrected) != 1 || r.NotCorrected[0].Code != registry.NeedsNewID {
-		t.Error(book.JSONText(r))
-	}
-}
-
 func TestOnlyANewEditIsADifference(t *testing.T) {
 	s := newStore(t)
 	const list = "SKU,Name,Qty\nP-1,Sterling silver ring,1\n"
@@ -338,7 +327,7 @@ func TestMeltKeepsSuppliers(t *testing.T) {
 
 // An earlier version read more out of these words, named the piece by its category, and kept no listing.
 func TestRowOfAnEarlierVersionIsUnchanged(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	list := "SKU,Category,Description,Qty\n"
 	for stock, text := range map[string]string{"P-1": "14K gold ring with garnet or citrine", "": "14K gold band with garnet or citrine"} {
 		r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece", "acquired": "produced"},

@@ -2,6 +2,7 @@ package features
 
 import (
 	"crypto/sha256"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/undo"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/workshop"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
@@ -191,7 +193,8 @@ func TestUndoneSizingEndsNoDocument(t *testing.T) {
 	}))
 	b.resize("R", workshop.Sizing{Less: mass("0.2g")})
 	documents := len(b.signedSummary(ring.Item).Parts[0].Documents)
-	WantEqual(t, "the undo", b.takeBack(), "")
+	WantEqual(t, "the undo", b.takeBack(), undo.NoReversal)
+	WantText(t, fmt.Sprint(Must(b.Undo.Plan(ctx, Must(b.Undo.Recent(1))[0].ID)).Texts(undo.Stays)), "transfer document", "fix the weight by itself")
 	WantEqual(t, "documents", [2]int{documents, len(b.signedSummary(ring.Item).Parts[0].Documents)}, [2]int{1, 1})
-	WantEqual(t, "the book keeps the weight", b.isCorrected("R"), true)
+	WantEqual(t, "the book keeps the weight", b.isCorrected("R"), false)
 }

@@ -15,7 +15,6 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
@@ -98,7 +97,7 @@ func TestMisnomersAreNeitherRecordedNorPrinted(t *testing.T) {
 
 // Release 0.7.0 recorded a misnomer as it was listed.
 func TestMisnamedStoneOfAnEarlierReleaseIsFoundAgain(t *testing.T) {
-	s := newStore(t, ledgertest.OnVersion4)
+	s := newStore(t)
 	for _, number := range []string{"A-1", ""} {
 		goods := Must(typedgoods.Fields{"carat": fmt.Sprint(2 + len(number)), "material": "gem", "species": "amethyst", "nature": "natural", "acquired": "stock-before-joining"}.Registration())
 		goods.Description.Colour = "green"

@@ -10,7 +10,6 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -21,7 +20,6 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -89,14 +87,4 @@ func TestInvoiceNamesItsIssuerOnlyOnRequest(t *testing.T) {
 		invoice.Publish = true
 		WantEqual(t, "issuer on request", publishedIssuer(Must(s.Documents.PlanDocument(ctx, stone, invoice))), "Example Gems")
 	}
-}
-
-func TestInvoiceStaysInTheBookBeforeRules3(t *testing.T) {
-	t.Parallel()
-	s := NewMarket(t, func(g *ledger.Genesis) { g.Format, g.RulesVersion = ledger.GenesisFormat, ledger.RulesVersion1 }).Trader("Corner Shop")
-	stone, invoice := s.Stone("A-1"), madeUpInvoice()
-	_, err := s.Documents.PlanDocument(t.Context(), stone, invoice)
-	WantEqual(t, "code", fault.CodeOf(err), account.OldRules)
-	WantText(t, err.Error(), "kept in your book", "must vote for version 2, then for version 3")
-	WantEqual(t, "files of the stone", len(Must(s.Book.FilesOf(stone.Item))), 1)
 }

@@ -1,12 +1,9 @@
 package features
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"image"
-	"image/png"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -19,17 +16,14 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/stockimport"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/money"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -42,7 +36,7 @@ const (
 )
 
 func set(pairs ...string) registry.Fix {
-	f := registry.Fix{Values: typedgoods.Values{}, Lot: true, NewID: true}
+	f := registry.Fix{Values: typedgoods.Values{}, Lot: true}
 	for _, pair := range pairs {
 		name, value, _ := strings.Cut(pair, "=")
 		f.Values[name] = value
@@ -78,10 +72,10 @@ func valuesOf(s *Shop, item stock.Target) typedgoods.Values {
 
 func TestFixPicksTheMildestEvents(t *testing.T) {
 	t.Parallel()
-	m := NewMarket(t, ledgertest.OnVersion4) // which has no restatement for every fix
+	m := NewMarket(t)
 	s := m.Open(m.Dealer())
 	for changes, want := range map[string]string{
-		"colour=red;origin=Mozambique/Tanzania":     "Correct",
+		"colour=red;origin=Mozambique/Tanzania":     "Amend",
 		"nature=laboratory-grown;shape=oval":        "Amend",
 		"origin=Tanzania":                           "Amend",
 		"treatments=":                               "Amend",
@@ -108,7 +102,7 @@ func TestFixPicksTheMildestEvents(t *testing.T) {
 
 func TestFixOfAPartlySoldLot(t *testing.T) {
 	t.Parallel()
-	m, ctx := NewMarket(t, ledgertest.OnVersion4), t.Context() // which cannot fix sold goods
+	m, ctx := NewMarket(t), t.Context()
 	s := m.Open(m.Dealer())
 	r := Must(registry.ParseRegistration(
 		typedgoods.Fields{"is": "form=piece count=5", "acquired": "produced", "processed-in": "IT"}, silverOfFive, stonesOfFive, silverOfFive))
@@ -139,49 +133,19 @@ func TestFixOfAPartlySoldLot(t *testing.T) {
 		WantEqual(t, "upgraded", found.Concerns.Has(summary.Upgraded), true)
 	}
 	wantRefusal(t, s, rest, set("1.material=14k gold"), registry.NothingToFix)
-	wantRefusal(t, s, rest, set("processed-in="), registry.NotFixable)
-	wantRefusal(t, s, sold, set("1.material=gold 14k"), registry.NotFixable)
-	Must(fix(s, sold, set("2.nature=laboratory-grown")))
+	Must(fix(s, sold, set("1.material=gold 14k", "2.nature=laboratory-grown")))
 	WantEqual(t, "sold", valuesOf(s, sold)["2.nature"], "laboratory-grown")
-}
-
-func TestFixOnOlderRules(t *testing.T) {
-	t.Parallel()
-	m, ctx := NewMarket(t, ledgertest.OnVersion3), t.Context()
-	s := m.Open(m.Dealer())
-	r := Must(registry.ParseRegistration(typedgoods.Fields{"is": "form=piece count=5", "acquired": "produced"}, silverOfFive))
-	var photo bytes.Buffer
-	Must(0, png.Encode(&photo, image.NewGray(image.Rect(0, 0, 8, 8))))
-	r.Label = business.Label{Stock: "A", Price: money.Stored("90 USD each"), Picture: photo.Bytes()}
-	r.Purchase.Supplier = "Example Supplier"
-	old := s.Do(s.Registry.PlanRegistration(ctx, r))
-	gold := set("1.material=gold 14k")
-	wantRefusal(t, s, old, registry.Fix{Values: gold.Values}, registry.NeedsNewID)
-	Must(fix(s, old, gold))
-	now := Must(s.Stock.Item(named(s, "A").Item))
-	bought := Must(s.Trades.Purchases(retail.SalesQuery{Text: "Example"}))
-	if now.ID == old.Item || now.Price != r.Price || !now.HasPicture || len(bought) != 1 || bought[0].Item != now.ID.String() {
-		t.Errorf("the new record is %+v, bought as %+v", now.Private, bought)
-	}
-	s.Take(t, "A", 1)
-	wantRefusal(t, s, named(s, "A"), set("1.material=steel"), account.OldRules)
-
-	s.Do(s.PlanGoods(HeatedRuby + " report=GIA:2300000017"))
-	contested := s.Do(s.PlanGoods(HeatedRuby + " report=GIA:2300000017"))
-	wantRefusal(t, s, contested, set("weight=2 ct", "report="), planning.GoodsInDoubt)
 }
 
 func TestFixKeepsDiscreetGradesPrivate(t *testing.T) {
 	t.Parallel()
-	for _, version := range []func(*ledger.Genesis){ledgertest.OnVersion3, ledgertest.OnVersion4} {
-		m := NewMarket(t, version)
-		s := m.Open(m.Dealer())
-		Must(fix(s, stock.Target{Item: m.Melee(s, true)}, set("weight=12 ct")))
-		l := Must(s.Stock.Item(named(s, "MEL").Item))
-		WantEqual(t, "on the ledger", l.Raw().View.Registration.GetDescription().GetColour(), "")
-		WantEqual(t, "in the book", l.Raw().Goods.Description.Colour, "G")
-		WantEqual(t, "warned", warned(Must(fix(s, named(s, "MEL"), set("colour=H"))), registry.GradesPublished), true)
-	}
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
+	Must(fix(s, stock.Target{Item: m.Melee(s, true)}, set("weight=12 ct")))
+	l := Must(s.Stock.Item(named(s, "MEL").Item))
+	WantEqual(t, "on the ledger", l.Raw().View.Registration.GetDescription().GetColour(), "")
+	WantEqual(t, "in the book", l.Raw().Goods.Description.Colour, "G")
+	WantEqual(t, "warned", warned(Must(fix(s, named(s, "MEL"), set("colour=H"))), registry.GradesPublished), true)
 }
 
 func TestAnyFixIsExactOrRefused(t *testing.T) {
@@ -198,45 +162,40 @@ func TestAnyFixIsExactOrRefused(t *testing.T) {
 		"origin": {"Canada", "Botswana/Canada", "recycled", "grown in India", "farmed in Japan", ""}, "treatments": {"heated", ""},
 		"report": {"GIA:2300000017", ""}, "processed-in": {"India", "Italy", ""},
 	}
-	for version, rules := range []func(*ledger.Genesis){ledgertest.OnVersion3, ledgertest.OnVersion4} {
-		m := NewMarket(t, rules)
-		s := m.Open(m.Dealer())
-		random, fixed := rand.New(rand.NewPCG(1, uint64(version))), 0
-		for n := range 2 * len(goods) {
-			g := goods[n%len(goods)]
-			item := s.Do(s.PlanGoods(g[0], g[1:]...))
-			if n < len(goods) && s.Matter(item).Count > 2 {
-				p := Must(s.Workshop.PlanTake(t.Context(), item.Item, &custodyv1.Portion{Count: 1}, business.Label{}))
-				item.Item = Must(s.Commit(t.Context(), "", p))[0].Made()[n%2]
-			}
-			for range 6 {
-				before, f := valuesOf(s, item), set()
-				names := slices.Sorted(maps.Keys(before))
-				for size := 1 + random.IntN(2); len(f.Values) < size; {
-					name := names[random.IntN(len(names))]
-					if from := choices[strings.TrimLeft(name, "12.")]; from != nil {
-						if f.Values[name] = from[random.IntN(len(from))]; strings.HasSuffix(name, "weight") && f.Values[name] != "" {
-							f.Values[name] += " g"
-						}
+	m := NewMarket(t)
+	s := m.Open(m.Dealer())
+	random, fixed := rand.New(rand.NewPCG(1, 1)), 0
+	for n := range 2 * len(goods) {
+		g := goods[n%len(goods)]
+		item := s.Do(s.PlanGoods(g[0], g[1:]...))
+		if n < len(goods) && s.Matter(item).Count > 2 {
+			p := Must(s.Workshop.PlanTake(t.Context(), item.Item, &custodyv1.Portion{Count: 1}, business.Label{}))
+			item.Item = Must(s.Commit(t.Context(), "", p))[0].Made()[n%2]
+		}
+		for range 6 {
+			before, f := valuesOf(s, item), set()
+			names := slices.Sorted(maps.Keys(before))
+			for size := 1 + random.IntN(2); len(f.Values) < size; {
+				name := names[random.IntN(len(names))]
+				if from := choices[strings.TrimLeft(name, "12.")]; from != nil {
+					if f.Values[name] = from[random.IntN(len(from))]; strings.HasSuffix(name, "weight") && f.Values[name] != "" {
+						f.Values[name] += " g"
 					}
 				}
-				size := Must(s.Book.Synced())
-				done, err := fix(s, item, f)
-				if err != nil {
-					if errors.Is(err, client.ErrRefused) || Must(s.Fresh().Book.Synced()) != size {
-						t.Errorf("%v with %v was signed: %v", g, f.Values, err)
-					}
-					continue
-				}
-				if fixed++; warned(done, registry.NewID) {
-					item.Item = done.Results[1].Item
-				}
-				checkFixed(t, before, f.Values.Against(before), valuesOf(s, item))
 			}
+			size := Must(s.Book.Synced())
+			if _, err := fix(s, item, f); err != nil {
+				if errors.Is(err, client.ErrRefused) || Must(s.Fresh().Book.Synced()) != size {
+					t.Errorf("%v with %v was signed: %v", g, f.Values, err)
+				}
+				continue
+			}
+			fixed++
+			checkFixed(t, before, f.Values.Against(before), valuesOf(s, item))
 		}
-		if fixed < 2*len(goods) {
-			t.Errorf("only %d fixes were recorded", fixed)
-		}
+	}
+	if fixed < 2*len(goods) {
+		t.Errorf("only %d fixes were recorded", fixed)
 	}
 }
 
@@ -279,15 +238,14 @@ func TestImportAfterAFix(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
 	for _, c := range []struct {
-		rules         func(*ledger.Genesis)
 		number, metal string
 		sold          bool
 	}{
-		{ledgertest.OnVersion4, "A-3", "gold 18k", true}, {ledgertest.OnVersion4, "", "silver 925", true},
-		{ledgertest.OnVersion4, "", "silver 925", false}, {ledgertest.OnVersion3, "A-3", "silver 925", false},
-		{ledgertest.OnVersion3, "", "gold 18k", false},
+		{"A-3", "gold 18k", true}, {"", "silver 925", true},
+		{"", "silver 925", false}, {"A-3", "silver 925", false},
+		{"", "gold 18k", false},
 	} {
-		s := NewMarket(t, c.rules).Trader("Corner Shop")
+		s := NewMarket(t).Trader("Corner Shop")
 		list := "SKU,Description,Qty,Metal\n" + c.number + ",Plain band,5,"
 		var item stock.Target
 		Must(s.Intake.CommitImport(t.Context(), planImport(s, list+"gold 14k"), stockimport.ImportOptions{
@@ -310,26 +268,17 @@ func TestImportAfterAFix(t *testing.T) {
 	}
 }
 
-func TestCultivationAndLongNumbersNameTheVote(t *testing.T) {
+func TestCultivationAndLongNumbersAreRecorded(t *testing.T) {
 	t.Parallel()
 	const pearl = "material=pearl nature=cultured mass=9ct"
-	for want, rules := range map[fault.Code]func(*ledger.Genesis){account.OldRules: ledgertest.OnVersion3, "": ledgertest.OnVersion4} {
-		m := NewMarket(t, rules)
-		s := m.Open(m.Dealer())
-		check := func(p *planning.Plan, err error) {
-			t.Helper()
-			if WantEqual(t, fmt.Sprint(err), fault.CodeOf(err), want); want == "" {
-				s.Do(p, err)
-			}
-		}
-		check(s.PlanGoods(pearl + " origin=farmed_in_Japan"))
-		item := s.Do(s.PlanGoods(pearl))
-		d := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Supplier", "farmed in JP")
-		check(s.Documents.PlanDocument(t.Context(), item, d))
-		d.Countries = "JP"
-		d.Number = strings.Repeat("7", 64)
-		s.Do(s.Documents.PlanDocument(t.Context(), item, d)) // a private number is not on the ledger
-		d.Publish = true
-		check(s.Documents.PlanDocument(t.Context(), item, d))
+	_, s := NewBuyer(t)
+	s.Do(s.PlanGoods(pearl + " origin=farmed_in_Japan"))
+	item := s.Do(s.PlanGoods(pearl))
+	d := OriginDocument(custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, "Example Supplier", "farmed in JP")
+	s.Do(s.Documents.PlanDocument(t.Context(), item, d))
+	d.Countries = "JP"
+	d.Number = strings.Repeat("7", 64)
+	for _, d.Publish = range []bool{false, true} {
+		s.Do(s.Documents.PlanDocument(t.Context(), item, d))
 	}
 }

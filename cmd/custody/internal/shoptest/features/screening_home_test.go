@@ -45,7 +45,7 @@ func TestHomeRulesWarnOfTrades(t *testing.T) {
 		sent := Must(seller.Fresh().Shipping.PlanShipment(t.Context(), shipping.ShipmentRequest{
 			Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{{Item: item.Item}},
 		}))
-		WantEqual(t, "sending "+c.goods, warnsOfListed(sent.Warnings), c.listed)
+		WantEqual(t, "sending "+c.goods, stopsAtListed(sent.Warnings), c.listed)
 		id := seller.CarryOut(sent, nil).Shipment
 		shown := Must(seller.Receiving.ListedGoods(seller.SyncedShipment(id)))
 		WantEqual(t, "showing what was sent of "+c.goods, warnsOfListed(shown), c.listed)
@@ -55,7 +55,7 @@ func TestHomeRulesWarnOfTrades(t *testing.T) {
 		WantEqual(t, "accepting "+c.goods, stopsAtListed(answer.Warnings), c.listed)
 		buyer.CarryOut(answer, nil)
 		sale := Must(buyer.Fresh().Retail.PlanSale(t.Context(), item, Order))
-		WantEqual(t, "selling "+c.goods, warnsOfListed(sale.Warnings), c.listed)
+		WantEqual(t, "selling "+c.goods, stopsAtListed(sale.Warnings), c.listed)
 	}
 	Must(0, seller.Watchlists.SetRules(watchlist.Rules{Name: watchlist.NoRules}))
 	WantEqual(t, "turned off", warnsOfListed(Must(seller.PlanGoods(stone+" origin=RU")).Warnings), false)

@@ -64,7 +64,7 @@ func TestLargeAnswerIsRecordedOnceInGroups(t *testing.T) {
 func TestLongestAnswersFitAGroup(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	s := newBuyerOnVersion4(t)
+	_, s := NewBuyer(t)
 	s.BuyRings(Castings, "R", origin.AnswerBatch)
 	name := strings.Repeat("n", ledger.StringBytesMax)
 	countries := slices.DeleteFunc(slices.Clone(ledger.Countries()), func(code string) bool {

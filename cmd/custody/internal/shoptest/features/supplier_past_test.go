@@ -13,14 +13,8 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 )
-
-func newBuyerOnVersion4(t *testing.T) *Shop {
-	m := NewMarket(t)
-	return m.Open(m.Dealer())
-}
 
 // buyBrooch registers gold, mined diamonds, grown diamonds and pearls, in this order.
 func buyBrooch(t *testing.T, s *Shop) ledger.ItemID {
@@ -43,7 +37,8 @@ func pastOf(t *testing.T, s *Shop, item ledger.ItemID) string {
 
 func TestAnswerGivesThePast(t *testing.T) {
 	t.Parallel()
-	s, ctx := newBuyerOnVersion4(t), t.Context()
+	_, s := NewBuyer(t)
+	ctx := t.Context()
 	brooch := buyBrooch(t, s)
 	const pearl, mined, gold, grown = 1, 3, 5, 7 // the rows for the whole invoice
 	table := s.Ask(Castings).Set(pearl, "Farmed or grown in", "Japan").
@@ -68,26 +63,17 @@ func TestAnswerGivesThePast(t *testing.T) {
 	WantEqual(t, "withdrawn", pastOf(t, s, brooch), "[[] [] [] []]")
 }
 
-func TestOldRulesSayWhatIsNotRecorded(t *testing.T) {
+func TestTableOfAnEarlierReleaseIsRead(t *testing.T) {
 	t.Parallel()
-	_, s := NewBuyer(t, ledgertest.OnVersion3)
+	_, s := NewBuyer(t)
 	brooch := buyBrooch(t, s)
 	table := s.Ask(Castings).Set(3, "Country of mining", "Peru")
-	WantEqual(t, "rows", len(table), 5)
 	added := slices.Index(table[0], "Farmed or grown in")
 	for i := range table { // as released
 		table[i] = slices.Delete(table[i], added, added+2)
 	}
 	s.RecordAnswer(s.PlanTable(table))
-	for material, reply := range map[string]inquiry.Reply{
-		"diamond": {Countries: "Botswana", Owners: inquiry.OwnersExample}, "cultured akoya pearl": {GrownIn: "Japan"},
-	} {
-		a := s.RecordAnswer(s.Supplier.PlanTypedAnswer(t.Context(), origin.TypedAnswer{Supplier: Castings, Material: material, Reply: reply, File: Letter}))
-		if len(a.Withheld) != 1 || a.Withheld[0].Code != origin.SaysMore {
-			t.Errorf("%s: withheld %v", material, a.WithheldGroups())
-		}
-	}
-	WantEqual(t, "past", pastOf(t, s, brooch), "[PE[] BW[] [] []]")
+	WantEqual(t, "past", pastOf(t, s, brooch), "[[] PE[] [] []]")
 }
 
 func TestPurchaseOfAPartAffectsItsWholeLot(t *testing.T) {

@@ -304,12 +304,12 @@ func TestCorrectionSaysWhoIsTold(t *testing.T) {
 	WantEqual(t, "late countries", fmt.Sprint(shop.summaryOf(sold).Parts[0].LateCountries()), "[RU]")
 }
 
-func TestHigherFinenessKeepsTheAnswer(t *testing.T) {
-	b := newBench(t, ledgertest.OnVersion4) // on which a fix files the answer again
+func TestHigherFinenessEndsTheAnswer(t *testing.T) {
+	b := newBench(t)
 	chain := b.buy("C", Castings, "gold 14k 20g form=part")
 	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Source: "recycled"}))
 	fix := Must(b.Registry.PlanFix(t.Context(), chain, registry.Fix{Values: typedgoods.Values{"material": "gold 18k"}}))
-	WantWarnings(t, fix.Plans[0])
+	WantWarnings(t, fix.Plans[0], registry.DocumentsLapse, registry.LastingWarning)
 	Must(b.Commit(t.Context(), "", fix.Plans...))
-	b.has("C", "1 20000 recycled")
+	b.has("C", "1 20000 unknown")
 }

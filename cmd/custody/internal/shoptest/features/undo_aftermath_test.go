@@ -10,6 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -21,9 +22,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -118,15 +119,17 @@ func TestPurchaseKeepsItsQuantity(t *testing.T) {
 }
 
 func TestFixOfALotAndItsBuyers(t *testing.T) {
-	s := newShop(t, ledgertest.OnVersion4) // on which only the book has the fix
+	s := newShop(t)
 	s.registers("E", "form=piece count=5", "gold 18k 10g count=5", "material=diamond nature=natural stage=polished count=5 mass=1ct")
 	early := s.Do(s.sale("E", 1), nil)
 	WantText(t, fmt.Sprint(messages(s.fixes("E", "2.nature", "laboratory-grown").Warnings, registry.TellBuyer)), "fix on E.1")
 	late := s.Do(s.sale("E", 1), nil)
-	WantEqual(t, "warnings of a later buyer", len(Must(s.Fresh().Stock.Item(late.Item)).Concerns.Filter(records.IsChecked).Adverse()), 0)
-	WantEqual(t, "warnings of the rest", len(Must(s.Stock.Item(s.item("E").Item)).Concerns.Adverse()), 0)
-	fixable := Must(s.Registry.Fixable(s.ctx, early, 0))
-	WantEqual(t, "nature and metal offered", fmt.Sprint(fixable.Has("2.nature"), fixable.Has("1.material")), "true true")
+	for _, item := range []stock.Target{late, s.item("E")} {
+		warnings := Must(s.Fresh().Stock.Item(item.Item)).Concerns.Filter(records.IsChecked).Adverse()
+		WantEqual(t, "only warning is the downgrade", len(warnings) == 1 && warnings[0].Code == summary.Downgraded, true)
+	}
+	fixable := Must(s.Registry.Fixable(s.ctx, early))
+	WantEqual(t, "limit", fixable.Limit, "")
 	WantEqual(t, "buyers to tell", len(messages(s.fixes("E.1", "2.nature", "laboratory-grown").Warnings, registry.TellBuyer)), 1)
 
 	s.Take(t, "E", 1)

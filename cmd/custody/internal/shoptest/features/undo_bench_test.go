@@ -3,13 +3,13 @@ package features
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
@@ -56,7 +56,6 @@ func (b *bench) tells(number, want string) {
 	b.t.Helper()
 	id := b.item(number).Item
 	s := Must(b.Records.Summaries(id))[id].Summary
-	unrecorded.ApplyCorrections(s, Must(b.Unrecorded.BookCorrections())[id])
 	var parts []string
 	for _, p := range s.Parts {
 		parts = append(parts, fmt.Sprint(p.Matter.Mass/1000, "/", unrecorded.Fineness(p.Matter)/10))
@@ -66,65 +65,162 @@ func (b *bench) tells(number, want string) {
 	WantEqual(b.t, "milligrams in lists", b.line(number).Goods.ItemRegister.Mass.GetMicrograms(), s.Matter.Mass)
 }
 
+// keeps stores a correction in the book, as earlier releases did.
+func (b *bench) keeps(number string, line uint32, change summary.Change) {
+	item := b.item(number).Item
+	b.runBatch(planning.OfNotes("Keep it?", "Kept it.", book.Correction{Change: change, Line: line, Size: b.Synced()}.Note(item)), nil)
+	b.Fresh()
+}
+
+// keepsFineness stores a correction of the first line, which is 18K gold.
+func (b *bench) keepsFineness(number, now string) {
+	b.keeps(number, 1, summary.Change{Of: "gold", Field: summary.FieldFineness, Was: "7500", Now: now})
+}
+
+// warnsOf checks the new values of the stored corrections of an item.
+func (b *bench) warnsOf(number string, want ...string) {
+	b.t.Helper()
+	var got []string
+	for _, f := range b.line(number).Figures {
+		got = append(got, f.Now)
+	}
+	if !slices.Equal(got, want) || b.isCorrected(number) != (want != nil) {
+		b.t.Errorf("%s has the figures %q and the concerns %v, want %q", number, got, b.line(number).Concerns, want)
+	}
+}
+
 func (b *bench) isCorrected(stock string) bool {
 	return b.line(stock).Concerns.Has(summary.CorrectedInBook)
 }
 
-func TestKaratIsLoweredAfterSizing(t *testing.T) {
+func TestStoredCorrectionsArePutOnTheRecord(t *testing.T) {
 	suitetest.NeedLong(t)
-	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context() // on which only the book has the fix
+	b := newBench(t)
+	changes := map[string]summary.Change{
+		"FINENESS": {Of: "gold", Field: summary.FieldFineness, Was: "7500", Now: "5850"},
+		"WEIGHT":   {Of: "gold", Field: summary.FieldWeight, Was: "4000000", Now: "4200000"},
+		"COUNTRY":  {Of: "diamond", Field: summary.FieldCountries, Was: "CA", Now: "BW"},
+		"NOWHERE":  {Of: "diamond", Field: summary.FieldCountries, Was: "CA"},
+	}
+	for number, change := range changes {
+		b.enter(number, "form=piece", shank, diamond+"mass=1ct origin=CA")
+		var line uint32
+		if unrecorded.IsFigure(change) {
+			line = 1
+		}
+		b.keeps(number, line, change)
+		WantEqual(t, number+" warns", b.isCorrected(number), true)
+		b.tells(number, "4200 200/0 4000/750")
+	}
+	WantEqual(t, "tasks", len(Must(b.Registry.KeptWarnings())), 1)
+	b.runBatch(b.Proposals.PlanKept(t.Context()))
+	other := &bench{b.market.OtherComputer(b.Shop), t, b.market}
+	for _, computer := range []*bench{b, other} {
+		for number := range changes {
+			computer.warnsOf(number)
+		}
+		WantEqual(t, "tasks afterward", len(Must(computer.Registry.KeptWarnings())), 0)
+		kept, fresh := computer.KeptAndFreshModel()
+		WantEqual(t, "lists are current", slices.Equal(kept, fresh), true)
+	}
+	b.tells("FINENESS", "4200 200/0 4000/585")
+	b.tells("WEIGHT", "4400 200/0 4200/750")
+	WantEqual(t, "country", valuesOf(b.Shop, b.item("COUNTRY"))["2.origin"], "Botswana")
+	WantEqual(t, "no country", valuesOf(b.Shop, b.item("NOWHERE"))["2.origin"], "")
+}
+
+func TestStoredCorrectionsOfWorkedGoodsArePutOnTheRecord(t *testing.T) {
+	suitetest.NeedLong(t)
+	b, ctx := newBench(t), t.Context()
+	weight := func(was, now string) summary.Change {
+		return summary.Change{Of: "gold", Field: summary.FieldWeight, Was: was, Now: now}
+	}
+	b.enter("SIZED", "form=piece", shank)
+	b.resize("SIZED", workshop.Sizing{Less: mass("0.2g")})
+	b.keeps("SIZED", 1, weight("3800000", "4000000"))
+
+	b.enter("ADDED", "form=piece", shank, "gold 14k 0.3g")
+	b.keeps("ADDED", 2, weight("300000", ""))
+
+	b.enter("M", "gold 18k 3g form=part")
+	b.enter("D", diamond+"mass=1ct origin=CA")
+	b.keeps("M", 0, weight("3000000", "3200000"))
+	b.keeps("D", 0, summary.Change{Of: "diamond", Field: summary.FieldCountries, Was: "CA"})
+	b.do(b.run(1, "MADE", "M", "D"))
+
+	b.enter("L", "form=piece count=3", "gold 18k 12g form=part count=3", diamond+"count=3 mass=3ct origin=CA")
+	b.keepsFineness("L", "5850")
+	b.keeps("L", 0, summary.Change{Of: "diamond", Field: summary.FieldCountries, Was: "CA", Now: "BW"})
+	b.Take(t, "L", 1)
+	b.do(b.Retail.PlanSale(ctx, b.item("L.1"), Order))
+
+	numbers := []string{"SIZED", "ADDED", "MADE", "L", "L.1"}
+	for _, number := range numbers {
+		WantEqual(t, number+" warns", b.isCorrected(number), true)
+	}
+	for range 2 { // one for each part of MADE
+		b.runBatch(b.Proposals.PlanKept(ctx))
+	}
+	for _, number := range numbers {
+		b.warnsOf(number)
+	}
+	WantEqual(t, "tasks", len(Must(b.Registry.KeptWarnings())), 0)
+}
+
+func TestStoredKaratFollowsItsMetal(t *testing.T) {
+	suitetest.NeedLong(t)
+	b, ctx := newBench(t), t.Context()
 	b.enter("R", "form=piece", shank, "gold 18k 1g")
 	b.resize("R", workshop.Sizing{Less: mass("0.2g"), Metal: "1"})
 	ring := b.item("R")
-	WantEqual(t, "offered", Must(b.Registry.Fixable(ctx, ring, 0)).Has("1.material"), true)
-	wantRefusal(t, b.Shop, ring, set("1.material=gold 22k"), registry.NotFixable)
-	wantRefusal(t, b.Shop, ring, registry.Fix{Values: set("1.material=gold 14k").Values, RecordOnly: true}, registry.NotFixable)
-	WantEqual(t, "kept", warned(Must(fix(b.Shop, ring, set("1.material=gold 14k"))), registry.KeptInBook), true)
-	wantRefusal(t, b.Shop, ring, set("1.material=gold 14k"), registry.NothingToFix)
-	b.tells("R", "4800 1000/750 3800/585")
-	WantEqual(t, "value", valuesOf(b.Shop, ring)["1.material"], "gold 585")
-	WantText(t, b.line("R").Description, "14K", "18K")
+	b.keepsFineness("R", "5850")
+	b.tells("R", "4800 1000/750 3800/750")
+	b.warnsOf("R", "5850")
+	WantEqual(t, "value in the form", Must(b.Registry.Fixable(ctx, ring)).Values["1.material"], "gold 585")
 
 	Must(fix(b.Shop, ring, set("1.material=gold 10k")))
+	b.warnsOf("R")
 	WantEqual(t, "undo", b.takeBack(), "")
-	b.tells("R", "4800 1000/750 3800/585")
+	b.warnsOf("R", "5850")
 	Must(fix(b.Shop, ring, set("1.material=gold 18k")))
-	WantEqual(t, "corrected", b.isCorrected("R"), false)
+	b.warnsOf("R")
 	b.takeBack()
 
 	// A new computer has only what a restore gives it.
 	other := &bench{b.market.OtherComputer(b.Shop), t, b.market}
-	other.tells("R", "4800 1000/750 3800/585")
+	other.warnsOf("R", "5850")
 
 	b.do(b.Workshop.PlanTakingApart(ctx, ring, nil))
-	b.tells("R.1", "3800 3800/585")
-	WantEqual(t, "the other line", b.isCorrected("R.2"), false)
+	b.warnsOf("R.1", "5850")
+	b.warnsOf("R.2")
 	b.enter("S", "gold 22k 3g form=bulk")
 	b.do(b.Workshop.PlanMelting(ctx, workshop.Melting{Supplies: b.pick("R.1", "S"), Mass: mass("6.8g"), Label: business.Label{Stock: "BAR"}}))
 	WantEqual(t, "fineness of the melt", b.line("BAR").Figures[0].Now, "")
 	WantEqual(t, "undo of a melt", b.takeBack(), undo.NoReversal)
 	Must(fix(b.Shop, b.item("BAR"), set("material=gold 700")))
 	b.tells("BAR", "6800 6800/700")
+	b.warnsOf("BAR")
 }
 
 func TestKaratIsLoweredAfterASale(t *testing.T) {
-	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context() // on which only the book has the fix
+	b, ctx := newBench(t), t.Context()
 	s := store{b.Shop, b.market, t}
 	sold := b.Do(b.Retail.PlanSale(ctx, b.enter("R", "form=piece", shank, diamond+"mass=1ct"), retail.Sale{Customer: "Customer A"}))
+	b.keepsFineness("R", "5850")
+	WantText(t, strings.Join(s.certificate(sold.Item).Warnings, " "), "14K", "18K")
 	done := Must(fix(b.Shop, sold, set("1.material=gold 14k", "2.nature=laboratory-grown")))
 	WantEqual(t, "buyer is named", warned(done, registry.TellBuyer), true)
 	WantEqual(t, "sales", len(Must(b.Book.TradesOf(sold.Item, book.Sales))), 1)
 	var page bytes.Buffer
 	Must(0, s.certificate(sold.Item).HTML(&page))
-	WantText(t, page.String(), "14K gold", "laboratory-grown", "recorded: 18K", "QR code still shows")
-	karats := regexp.MustCompile(`\b18K\b`).FindAllString(page.String(), -1) // a random id may have these characters too
-	WantEqual(t, "18K on the certificate", len(karats), 1)
+	WantText(t, page.String(), "14K gold", "laboratory-grown")
+	b.warnsOf("R")
 
 	// The mounting of a made piece has a record of its own.
 	mounting := b.enter("M", "gold 18k 3g form=part")
 	b.do(b.run(1, "P", "M", "MEL=3"))
 	b.Do(b.Retail.PlanSale(ctx, b.item("P"), retail.Sale{Customer: "Customer B"}))
-	WantEqual(t, "offered", Must(b.Fresh().Registry.Fixable(ctx, mounting, 0)).Has("material"), true)
+	WantEqual(t, "limit", Must(b.Fresh().Registry.Fixable(ctx, mounting)).Limit, "")
 	Must(fix(b.Shop, mounting, set("material=gold 14k")))
 	b.tells("P", "3006 3000/585 6/0")
 	WantText(t, b.line("P").Description, "14K")
@@ -132,31 +228,31 @@ func TestKaratIsLoweredAfterASale(t *testing.T) {
 
 func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 	suitetest.NeedLong(t)
-	b, ctx := newBench(t, ledgertest.OnVersion4), t.Context() // on which only the book has the fix
+	b, ctx := newBench(t), t.Context()
 	s := store{b.Shop, b.market, t}
 	lot := b.enter("L", "form=piece count=5", "gold 18k 20g form=part count=5")
 	buyer := b.market.Trader("North Gems")
 	buyer.AcceptAll(b.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: lot.Item}))
-	b.Shop, s.Shop, buyer = buyer, buyer, b.Shop // the buyer did not register the lot, so it cannot amend
+	b.Shop, s.Shop, buyer = buyer, buyer, b.Shop
 	Must(0, b.Book.Update(func(tx *book.Tx) error {
 		tx.SetPrivate(lot.Item, book.Private{Stock: "L"})
 		return nil
 	}))
+	b.keepsFineness("L", "5850")
 	b.Take(t, "L", 1)
-	Must(fix(b.Shop, b.item("L"), set("1.material=gold 14k")))
-	b.tells("L", "16000 16000/585")
-	b.tells("L.1", "4000 4000/585")
 	b.Take(t, "L", 1)
-	b.tells("L.2", "4000 4000/585")
+	for _, number := range []string{"L", "L.1", "L.2"} {
+		b.warnsOf(number, "5850")
+	}
 
 	id := b.item("L.1").Item
 	one := []ledger.ItemID{id}
-	WantText(t, Must(b.Papers.Tags(papers.TagsRequest{Items: one}))[0].Name, "14K")
+	WantText(t, Must(b.Papers.Tags(papers.TagsRequest{Items: one}))[0].Name, "18K")
 	labels, _, err := b.Papers.Labels(ctx, papers.LabelsRequest{Items: one, LinkTerms: s.terms()})
 	WantEqual(t, "link of the label", Must(labels, err)[0].Link, "")
 	for _, p := range Must(b.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: s.terms()})).Products {
-		WantText(t, p.Name, "14K")
-		WantText(t, p.Text, "recorded: 18K", "link still shows")
+		WantText(t, p.Name, "18K")
+		WantText(t, p.Text, "14K", "recorded: 18K", "link still shows")
 	}
 	sent := b.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: id})
 	WantText(t, buyer.SyncedShipment(sent).Lines[0].Name, "14K (recorded: 18K)")
@@ -200,12 +296,7 @@ func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 
 func TestSizingIsUndone(t *testing.T) {
 	suitetest.NeedLong(t)
-	t.Run("on the record", func(t *testing.T) { testSizingIsUndone(t, newBench(t), false) })
-	t.Run("in the book", func(t *testing.T) { testSizingIsUndone(t, newBench(t, ledgertest.OnVersion4), true) })
-}
-
-func testSizingIsUndone(t *testing.T, b *bench, onlyInBook bool) {
-	ctx := t.Context()
+	b, ctx := newBench(t), t.Context()
 	ring := b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Size: "6", Mass: mass("3.8g")})
 	other := &bench{b.market.OtherComputer(b.Shop), t, b.market}
@@ -213,7 +304,7 @@ func testSizingIsUndone(t *testing.T, b *bench, onlyInBook bool) {
 	WantEqual(t, "undo", other.undo(Must(other.Undo.LastWork(ring.Item)).ID), "")
 	b.market.SyncBooks(other.Shop, b.Shop)
 	b.tells("R", "4000 4000/750")
-	WantEqual(t, "nothing was signed", b.line("R").Entry == entry, onlyInBook)
+	WantEqual(t, "signed", b.line("R").Entry != entry, true)
 	WantEqual(t, "has a size", strings.Contains(b.line("R").Details, "6"), false)
 	WantEqual(t, "task left", Must(b.Undo.LastWork(ring.Item)), nil)
 
@@ -239,10 +330,7 @@ func testSizingIsUndone(t *testing.T, b *bench, onlyInBook bool) {
 	gross := []ledger.ItemID{b.item("GROSS").Item}
 	WantEqual(t, "total of the stock", Must(b.Stock.Table(stock.TableQuery{Items: gross})).Metal, 5_000_000)
 	d, _ := declareSigned(t, b.Shop, papers.DeclareRequest{Items: gross})
-	WantEqual(t, "the declared weight is right", d.Items[0].Mass.Micrograms == 5_000_000, !onlyInBook)
-	if onlyInBook {
-		WantText(t, string(fileOf(d.Proof, declaration.DocumentFile)), "5.00 g*", "totals are as recorded")
-	}
+	WantEqual(t, "declared weight", d.Items[0].Mass.Micrograms, 5_000_000)
 	for _, c := range d.Statements[0].Warnings {
 		WantEqual(t, "a weight speaks against the statement", c.Code == string(summary.CorrectedInBook), false)
 	}
@@ -252,7 +340,7 @@ func testSizingIsUndone(t *testing.T, b *bench, onlyInBook bool) {
 	made := b.Do(b.Retail.PlanSale(ctx, b.item("MADE"), retail.Sale{Customer: "Customer A"}))
 	b.undo(Must(b.Undo.LastWork(made.Item)).ID)
 	b.tells("MADE", "3002 2/0 3000/750")
-	WantEqual(t, "the made piece is corrected in the book", b.isCorrected("MADE"), onlyInBook)
+	WantEqual(t, "the made piece is corrected in the book", b.isCorrected("MADE"), false)
 
 	b.enter("LOT", "form=piece count=2", "gold 18k 8g form=part count=2")
 	b.resize("LOT", workshop.Sizing{Less: mass("0.1g")})
@@ -289,10 +377,10 @@ func TestStoneWorkIsUndone(t *testing.T) {
 }
 
 func TestTypoKeepsTheSuppliersAnswer(t *testing.T) {
-	s := newShop(t, ledgertest.OnVersion4) // on which a fix files the answer again
+	s := newShop(t)
 	ring := stock.Target{Item: s.BuyRings(Castings, "R", 1)[0]}
 	s.answers("gold", inquiry.Reply{Source: "recycled"})
-	done := Must(fix(s.Shop, ring, set("1.material=gold 22k")))
+	done := Must(fix(s.Shop, ring, set("1.material=gold 14k")))
 	WantEqual(t, "warned", warned(done, registry.LastingWarning) || warned(done, registry.DocumentsLapse), false)
 	found := Must(s.Fresh().Records.Summaries(ring.Item))[ring.Item]
 	WantEqual(t, "origin", found.Parts[0].Origins[0].Kind, custodyv1.OriginKind_ORIGIN_KIND_RECYCLED)
@@ -303,16 +391,18 @@ func TestWithdrawnAnswerTakesItsCopies(t *testing.T) {
 	suitetest.NeedLong(t)
 	for _, byUndo := range []bool{true, false} {
 		t.Run(fmt.Sprint("undo=", byUndo), func(t *testing.T) {
-			s := newShop(t, ledgertest.Confidential) // on rules version 4, a fix files the answer again
+			s := newShop(t, ledgertest.ConfidentialOnVersion5)
 			b := &bench{Shop: s.Shop, t: t}
-			lot := b.enter("L", "form=piece count=5", "gold 18k 20g form=part count=5")
+			lot := b.enter("L", "form=piece count=5 mass=25g", calculatedGold("20g")+" count=5", diamond+"count=5 mass=25ct origin=CA")
 			Must(0, s.Fresh().Purchases.SetBought([]ledger.ItemID{lot.Item}, origin.Bought{Supplier: Castings}))
 			s.answers("gold", inquiry.Reply{Source: "recycled"})
 			action, answer := Must(s.Undo.Recent(1))[0].ID, Must(s.Book.FiledAnswers())[0].Event
 			gaps := func() int { return len(Must(s.Fresh().Supplier.Gaps(""))) }
-			Must(fix(s.Shop, lot, set("1.material=gold 14k")))
+			Must(fix(s.Shop, lot, set("2.weight=4 ct")))
+			Must(fix(s.Shop, lot, set("2.weight=3 ct")))
 			b.Take(t, "L", 1)
-			Must(fix(s.Shop, b.item("L"), set("1.material=gold 10k")))
+			b.resize("L.1", workshop.Sizing{Less: mass("0.2g")})
+			WantEqual(t, "undo of the sizing", b.takeBack(), "")
 			WantEqual(t, "gaps and filings", [2]int{gaps(), len(Must(s.Book.FiledAnswers()))}, [2]int{0, 4})
 			if byUndo {
 				WantEqual(t, "undo", b.undo(action), "")
@@ -329,29 +419,9 @@ func TestWithdrawnAnswerTakesItsCopies(t *testing.T) {
 	}
 }
 
-func TestFixNamesTheHolder(t *testing.T) {
-	suitetest.NeedLong(t)
-	b := newBench(t, ledgertest.Confidential) // on rules version 4, only the book has such a fix
-	b.enter("R", "form=piece", shank)
-	b.resize("R", workshop.Sizing{Less: mass("0.2g"), Metal: "1"})
-	ring, holder := b.item("R"), b.market.Trader("North Gems")
-	toTell := func(karat string) bool {
-		return warned(Must(fix(b.Shop, ring, set("1.material=gold "+karat))), registry.TellBuyer)
-	}
-	WantEqual(t, "on the shelf", toTell("14k"), false)
-	line, _, err := b.Stock.Look(t.Context(), Must(b.Fresh().Stock.Item(ring.Item)).Raw().View)
-	var shown strings.Builder
-	Must(line, err).ItemReport().Text(&shown)
-	WantEqual(t, "its line shows the lower karat", strings.Contains(shown.String(), "14K gold"), true)
-	memo := b.Ship(shipping.MemoShipment, holder, shipping.LineRequest{Item: ring.Item})
-	WantEqual(t, "offered", toTell("10k"), true)
-	holder.AcceptAll(memo)
-	WantEqual(t, "on memo", toTell("9k"), true)
-}
-
 func TestLoweredKaratFollowsGoodsThatAreOut(t *testing.T) {
 	suitetest.NeedLong(t)
-	b := newBench(t, ledgertest.Confidential) // on rules version 4, only the book has such a fix
+	b := newBench(t, ledgertest.ConfidentialOnVersion5)
 	ring := b.enter("R", "form=piece", shank)
 	b.resize("R", workshop.Sizing{Mass: mass("3.8g")})
 	holder := b.market.Trader("North Gems")
@@ -363,32 +433,21 @@ func TestLoweredKaratFollowsGoodsThatAreOut(t *testing.T) {
 		}
 		WantEqual(t, when, got, fineness)
 	}
-	Must(fix(b.Shop, b.item("R"), set("1.material=gold 14k")))
-	first := Must(b.Undo.Recent(1))[0].ID
+	b.keepsFineness("R", "5850")
 	memo := b.Ship(shipping.MemoShipment, holder, shipping.LineRequest{Item: ring.Item})
 	want("on offer", "5850")
-	Must(fix(b.Shop, b.item("R"), set("1.material=gold 9k")))
-	want("corrected while on offer", "3750")
-	WantEqual(t, "goods on the memo", holder.AcceptAll(memo).Lines[0].Goods, b.line("R").Description)
-	want("accepted", "3750")
-	WantEqual(t, "notices", len(Must(holder.Unsettled())), 1)
-	WantEqual(t, "undo", b.takeBack(), "")
-	want("undone", "5850")
-	WantEqual(t, "undo", b.undo(first), "")
-	want("the manifest's correction undone", "")
-	Must(fix(b.Shop, b.item("R"), set("1.material=gold 14k")))
-	want("corrected while held", "5850")
+	holder.AcceptAll(memo)
+	want("accepted", "5850")
+
+	done := Must(fix(b.Shop, b.item("R"), set("1.material=gold 14k")))
+	WantEqual(t, "the holder is named", warned(done, registry.TellBuyer), true)
+	b.Fresh()
+	want("on the record", "")
 	WantEqual(t, "mail left", Must(book.Bind[book.Queued](book.Unposted).Any(b.Fresh().Book)), false)
 
-	last := Must(b.Undo.Recent(1))[0].ID
-	back := holder.Ship(shipping.ReturnShipment, b.Shop, shipping.LineRequest{Item: ring.Item})
-	Must(fix(b.Shop, b.item("R"), set("1.material=gold 9k")))
-	want("corrected on its way back", "3750")
-	WantEqual(t, "undo", b.takeBack(), "")
-	b.AcceptAll(back)
-	WantEqual(t, "undo", b.undo(last), "")
+	b.AcceptAll(holder.Ship(shipping.ReturnShipment, b.Shop, shipping.LineRequest{Item: ring.Item}))
 	memo = b.Ship(shipping.MemoShipment, holder, shipping.LineRequest{Item: ring.Item})
-	want("offered again after an undo", "")
+	want("offered again", "")
 	holder.AcceptAll(memo)
-	want("held again after an undo", "")
+	want("held again", "")
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"os"
-	"strings"
 	"testing"
 	"time"
 
@@ -19,7 +18,6 @@ import (
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
@@ -141,13 +139,9 @@ func TestImportOfHundredsKeepsGoodsWithAPast(t *testing.T) {
 func TestSaleIsVoidedAsFarAsTheRulesAllow(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	for _, name := range []string{"in time", "late", "old rules", "taken back"} {
+	for _, name := range []string{"in time", "late", "taken back"} {
 		t.Run(name, func(t *testing.T) {
-			version := ledgertest.OnVersion4
-			if name == "old rules" {
-				version = ledgertest.OnVersion3
-			}
-			s := newShop(t, version)
+			s := newShop(t)
 			stone := s.Stone("D")
 			s.Do(s.sale("D", 0), nil)
 			switch name {
@@ -165,13 +159,12 @@ func TestSaleIsVoidedAsFarAsTheRulesAllow(t *testing.T) {
 			WantEqual(t, "never left", l.Concerns.Has(summary.SaleVoided), name == "in time")
 			WantEqual(t, "no caveat", r.Caveats() == nil, name == "in time")
 			WantEqual(t, "came back", l.Concerns.Has(summary.IdentityStated), name != "in time")
-			WantEqual(t, "names the vote", strings.Contains(r.Lines[0].Caveat, "version 4"), name == "old rules")
 		})
 	}
 }
 
 func TestAnswersOfEarlierReleasesAreUndone(t *testing.T) {
-	s := newShop(t, ledgertest.OnVersion3)
+	s := newShop(t)
 	rings(s)
 	s.answers("gold", inquiry.Reply{Countries: "Peru"})
 	s.answers("diamond", inquiry.Reply{Source: "laboratory-grown"})

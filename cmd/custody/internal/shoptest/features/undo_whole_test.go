@@ -6,11 +6,9 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	. "github.com/custodyledger/custodyledger/cmd/custody/internal/shoptest"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/ledgertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
@@ -21,24 +19,30 @@ func (b *bench) asOneStep(plan func() (*planning.Batch, error)) *book.Action {
 	return action
 }
 
+// calculatedGold gets heavier when a fix makes the stones of its piece lighter. The fix then files its answer again.
+func calculatedGold(weight string) string {
+	return "gold 18k form=part mass=" + weight + " basis=calculated"
+}
+
 func TestSignedFixIsNotUndoneAsAnAnswer(t *testing.T) {
 	suitetest.NeedLongOrRace(t)
-	b := newBench(t, ledgertest.OnVersion4) // on which a fix files the answer again
-	ring := b.buy("R", Castings, "form=piece", "gold 14k 4g")
-	b.RecordAnswer(b.planAnswer(Castings, inquiry.Reply{Source: "recycled"}))
+	b := newBench(t)
+	ring := b.buy("R", Castings, "form=piece mass=5g", calculatedGold("4g"), diamond+"mass=5ct origin=CA")
+	b.answersOfGold()
 	answer := Must(b.Undo.Recent(1))[0].ID
 
 	action := b.asOneStep(func() (*planning.Batch, error) {
-		return b.Registry.PlanFix(t.Context(), b.item("R"), set("1.material=gold 10k"))
+		return b.Registry.PlanFix(t.Context(), b.item("R"), set("2.weight=4 ct"))
 	})
 	WantEqual(t, "filings, with the copy", len(Must(b.Book.FiledAnswers())), 2)
 	WantEqual(t, "the fix can be undone", b.Undo.Has(action.ID), false)
-	WantEqual(t, "latest action", Must(b.Undo.Recent(1))[0].ID, answer)
+	latest := Must(b.Undo.Recent(1))[0]
+	WantEqual(t, "the latest action is the fix, and final", latest.ID == action.ID && latest.Final != "", true)
 	WantEqual(t, "answers", len(Must(b.Undo.Answers())), 1)
 
 	// Undoing the answer itself still withdraws its copy.
 	b.undo(answer)
-	WantEqual(t, "origin", originsOf(b.summaryOf(ring.Item)), "[unknown]")
+	WantEqual(t, "origin", originsOf(b.summaryOf(ring.Item)), "[CA unknown]")
 }
 
 func TestUndoIsOfferedOnlyForAWholeStep(t *testing.T) {

@@ -11,7 +11,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
@@ -24,7 +23,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
-	"github.com/custodyledger/custodyledger/node/api/apitest"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -157,9 +155,9 @@ func TestReplaceStoneOfALine(t *testing.T) {
 	b.has("E.2.2", "7 28 CA")
 }
 
-func TestBenchOnTheFirstRules(t *testing.T) {
+func TestBenchOnMadePieces(t *testing.T) {
 	suitetest.NeedLong(t)
-	b := newBench(t, apitest.OnVersion1)
+	b := newBench(t)
 	b.do(b.run(3, "R", "G=3g", "MEL=21"))
 	for i, fate := range []workshop.Disposal{workshop.Kept, workshop.Broken, workshop.Lost} {
 		ring := fmt.Sprint("R-", i+1)
@@ -170,11 +168,6 @@ func TestBenchOnTheFirstRules(t *testing.T) {
 	down := workshop.Sizing{Less: mass("0.2g")}
 	b.do(b.Workshop.PlanSizing(t.Context(), b.item("R-1"), down))
 	b.has("R-1", "1 2800 recycled", "20 40 BW", "1 2 BW")
-
-	imported := b.enter("I", "form=piece", shank, melee)
-	b.refuses(account.OldRules)(b.replace("I", workshop.Lost, "MEL=1"))
-	b.refuses(account.OldRules)(b.Workshop.PlanSizing(t.Context(), imported, down))
-	b.refuses(account.OldRules)(nil, Must(b.refine("G", "gold 999 143g")).Obstacle)
 }
 
 func (b *bench) refine(stock, out string) (*planning.Plan, error) {
