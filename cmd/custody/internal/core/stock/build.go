@@ -87,7 +87,7 @@ func Sketch(label string, row *book.Row) *Item {
 	}
 }
 
-// applyBook gives an item its concerns, and corrects its goods.
+// applyBook gives an item its concerns and its stored corrections.
 func (b *Builder) applyBook(item *Item) error {
 	item.Concerns = b.stock.records.ConcernsOf(&item.row)
 	item.left = b.stock.records.HasLeft(item.row.Copy)
@@ -120,6 +120,7 @@ func (b *Builder) applyBook(item *Item) error {
 	}
 	if item.Concerns.Has(summary.CorrectedInBook) {
 		item.Figures, err = b.stock.unrecorded.Figures(item.ID)
+		item.Description = item.withFigures(item.Description)
 	}
 	return err
 }
@@ -144,7 +145,7 @@ func (item *Item) WithGoods() *Item {
 		return item
 	}
 	whole := *item
-	_, _ = whole.loadGoods() // an item with corrections is never brief
+	_, _ = whole.loadGoods()
 	return &whole
 }
 

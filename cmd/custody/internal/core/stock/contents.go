@@ -26,7 +26,7 @@ func (item *Item) SetItems() (ids []ledger.ItemID) {
 func (item *Item) Subtitle(tag telling.Tag) string {
 	if item.Name != "" && item.HasSetItems() {
 		if piece, isWhole := item.WithGoods().flattened(); isWhole {
-			return format.Specs(piece, item.Name+"\n"+item.Details, tag)
+			return item.withFigures(format.Specs(piece, item.Name+"\n"+item.Details, tag))
 		}
 	}
 	return item.SpecsIn(tag)
@@ -50,7 +50,7 @@ func (item *Item) flattened() (piece *custodyv1.ItemRegister, isWhole bool) {
 		return nil, false
 	}
 	whole := item.recordedParts()
-	if whole.NameIn(telling.Tag{}) != item.Description {
+	if !item.isDescribedBy(whole) {
 		return nil, false
 	}
 	piece = proto.CloneOf(whole.Goods)

@@ -10,7 +10,7 @@ import (
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
-// Custody is what the ledger says about an item apart from what the goods are. The book corrects none of it.
+// Custody is what the ledger says about an item apart from what the goods are.
 type Custody struct {
 	Holder, Owner *custodyv1.Holder // Owner is the managing owner
 	DueBackMs     uint64            // the end of the latest memo or loan, or 0

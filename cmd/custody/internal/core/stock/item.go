@@ -28,7 +28,7 @@ type Item struct {
 	// What the goods are, by their record.
 	Goods       Goods
 	Summary     *Summary
-	Description string // such as "round diamond 1.01 ct G VS1"
+	Description string // such as "round diamond 1.01 ct G VS1", followed by any Figures
 	Report      string // such as "GIA 2141438171", or several with commas between
 	Micrograms  uint64 // of loose stones and pearls; 0 for what is not sold by the carat
 	Route       summary.Route
@@ -74,11 +74,11 @@ type Item struct {
 	entries  *provenance.Item // nil unless Service.Look has read them
 }
 
-// Goods describes goods with the book's corrections. It has the fields of a registration, so that the same functions
-// can word both, but it is another type because it must never be signed. The pointer is nil in a brief item.
+// Goods describes goods for display. It has the fields of a registration, so that the same functions can word both, but
+// it is another type because it may have the shop's names and must never be signed. The pointer is nil in a brief item.
 type Goods struct{ *custodyv1.ItemRegister }
 
-// Raw returns the record as the ledger has it, without the book's corrections, or nil for a nil item.
+// Raw returns the record as the ledger has it, without what the book says against it, or nil for a nil item.
 // It is only for code that signs or proves; scripts/layout keeps outputs from calling it.
 func (item *Item) Raw() *book.Row {
 	if item == nil {

@@ -135,7 +135,7 @@ func (item *Item) marks() (marks book.Marks) {
 	if (!item.left || item.isAdvisedAfterSale()) && len(item.News()) > 0 {
 		marks |= book.MarkAdvised
 	}
-	if slices.ContainsFunc(item.Shown(), summary.Concern.Private) {
+	if slices.ContainsFunc(item.Shown(), IsLeftOutOfExports) {
 		marks |= book.MarkPrivate
 	}
 	return marks
@@ -170,3 +170,6 @@ func NumberKey(r *book.Row) []byte {
 	key := binary.BigEndian.AppendUint32(append([]byte(series(r.Stock)), 0), uint32(len(r.Stock)))
 	return append(binary.BigEndian.AppendUint64(append(key, r.Stock...), r.Entry), r.ID[:]...)
 }
+
+// IsLeftOutOfExports reports whether a concern stays out of an exported list, which dealers forward.
+func IsLeftOutOfExports(c summary.Concern) bool { return c.Private() && !c.Corrects() }

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -42,8 +43,29 @@ func (item *Item) SpecsIn(tag telling.Tag) string {
 	return item.DescriptionIn(tag)
 }
 
+// figuresText words the item's Figures with both values. It returns "" if there are none.
+func (item *Item) figuresText() string {
+	return telling.Correction(unrecorded.FigureConcern(item.Figures))
+}
+
+// withFigures adds the item's Figures to a description of its record, so that no wrong karat or weight stands alone.
+func (item *Item) withFigures(description string) string {
+	if item.Figures == nil {
+		return description
+	}
+	return description + "; corrected: " + item.figuresText()
+}
+
+// isDescribedBy reports whether a record has all the parts that the Description mentions.
+func (item *Item) isDescribedBy(whole *records.Record) bool {
+	return item.withFigures(whole.NameIn(telling.Tag{})) == item.Description
+}
+
 // shortSpecs returns "" if the Description has to stand.
 func (item *Item) shortSpecs(tag telling.Tag) string {
+	if item.Figures != nil {
+		return ""
+	}
 	if item.Goods.ItemRegister == nil {
 		return item.row.ShortSpecs
 	}
@@ -80,13 +102,20 @@ func (item *Item) descriptionWith(tag telling.Tag, rename func(rules.Matter) str
 		return item.Description
 	}
 	whole := item.recordedParts()
-	if whole.NameIn(telling.Tag{}) != item.Description {
+	if !item.isDescribedBy(whole) {
 		return item.Description
 	}
-	for part := range eachRecord(whole) {
-		part.Goods = item.gemNamesOf(part.ID).Goods(part.Goods)
+	return item.withFigures(item.withGemNames(whole).NameWith(tag, rename))
+}
+
+// withGemNames returns a copy of a record in which all gems have the shop's names.
+func (item *Item) withGemNames(record *records.Record) *records.Record {
+	named := &records.Record{Copy: record.Copy}
+	named.Goods = item.gemNamesOf(record.ID).Goods(record.Goods)
+	for _, part := range record.Parts {
+		named.Parts = append(named.Parts, item.withGemNames(part))
 	}
-	return whole.NameWith(tag, rename)
+	return named
 }
 
 // DescribePortion describes a part of a lot, and says nothing of the rest. A nil portion is the whole lot.
@@ -94,7 +123,7 @@ func (item *Item) DescribePortion(portion *custodyv1.Portion) string {
 	if portion == nil || item.Goods.ItemRegister == nil {
 		return item.Description
 	}
-	return item.Goods.describePortion(portion)
+	return item.withFigures(item.Goods.describePortion(portion))
 }
 
 // DescribeNamedPortion is DescribePortion with the shop's names of gems. It returns "" if the shop has named none.
@@ -105,7 +134,7 @@ func (item *Item) DescribeNamedPortion(portion *custodyv1.Portion) string {
 	case portion == nil || item.Goods.ItemRegister == nil:
 		return item.DescriptionIn(telling.Tag{})
 	}
-	return item.NamedGoods().describePortion(portion)
+	return item.withFigures(item.NamedGoods().describePortion(portion))
 }
 
 func (lot Goods) describePortion(portion *custodyv1.Portion) string {

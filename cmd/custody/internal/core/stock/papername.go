@@ -8,6 +8,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/summary"
@@ -22,10 +23,22 @@ func (item *Item) PaperName() string {
 	}
 	item = item.WithGoods()
 	outline := item.outline(item.recordedParts())
+	outline = NewSummary(&records.Summary{Summary: outline}, item.Concerns.Filter(summary.Concern.Corrects)).Summary
+	name := NameDespite(item.NameWithoutOldSize(), item.Concerns)
 	if item.Summary != nil {
-		return format.PaperNameWith(item.NameWithoutOldSize(), outline, item.Summary.Summary)
+		return format.PaperNameWith(name, outline, item.Summary.Summary)
 	}
-	return format.PaperName(item.NameWithoutOldSize(), outline)
+	return format.PaperName(name, outline)
+}
+
+// NameDespite returns the shop's name for goods with some concerns. If one of them corrects a karat or weight, the
+// record bears out no metal or number, so of a name that has any it returns only the kind of piece, or "".
+func NameDespite(name string, concerns summary.Concerns) string {
+	isFigure := func(c summary.Concern) bool { return c.Corrects() && unrecorded.IsFigure(c.Changes[0]) }
+	if slices.ContainsFunc(concerns, isFigure) && (strings.ContainsAny(name, "0123456789") || len(parse.Metals(name)) > 0) {
+		return format.KindOfPiece(name)
+	}
+	return name
 }
 
 // NameWithoutOldSize returns the shop's name for the goods, without a size that they no longer have.
@@ -44,8 +57,7 @@ func (item *Item) InvoiceName(notes telling.ShopNotes) string {
 	if item.Figures == nil {
 		return item.NameWithNotes(notes)
 	}
-	correction := telling.Correction(unrecorded.FigureConcern(item.Figures))
-	return words.Join(". ", item.NameWithNotes(notes), "According to the seller, "+correction)
+	return words.Join(". ", item.NameWithNotes(notes), "According to the seller, "+item.figuresText())
 }
 
 // outline returns the materials, numbers and stated countries of the goods in the form of a summary. That is enough to
@@ -96,9 +108,12 @@ func statedPart(m rules.Matter, origin []*custodyv1.OriginComponent) summary.Par
 }
 
 // PieceSpecs returns the Specs of one piece of a lot, as a tag or a web shop gives them.
-// They mention each plating of the notes.
+// They mention each plating of the notes. A tag may cut its text short, so Figures take the place of the recorded facts.
 func (item *Item) PieceSpecs(notes telling.ShopNotes) string {
 	item = item.WithGoods()
+	if item.Figures != nil {
+		return words.Join(", ", item.figuresText(), notes.Plated(item.materials()))
+	}
 	tag := telling.Tag{Scale: true}
 	goods := item.NamedGoods().ItemRegister
 	isLot := goods.GetCount() > 1

@@ -15,7 +15,7 @@ func (item *Item) ItemReport() *format.ItemReport {
 	if goods.GetForm() == 0 && item.Summary.Current { // a final statement has only the weight and the count
 		goods = withKind(goods, item.Summary.Matter)
 	}
-	r := format.NewItemReport(item.correctedView(), goods)
+	r := format.NewItemReport(item.row.View, goods)
 	r.Treated = item.Treatments()
 	r.Route = item.Route
 	r.AddConcerns(item.Concerns)
@@ -37,18 +37,6 @@ func (item *Item) AddEvidence(r *format.ItemReport) {
 // LedgerState says in a few words what is special about the item on the ledger, such as "sent (memo)".
 func (item *Item) LedgerState() string {
 	return format.NewItemReport(item.row.View, item.row.Goods).StateText()
-}
-
-// correctedView returns the node's view of the item with the weight, origin and bill of materials of Goods.
-func (item *Item) correctedView() *custodyv1.ItemView {
-	if item.Goods.ItemRegister == item.row.Goods || item.row.View.GetMatter() == nil {
-		return item.row.View
-	}
-	view := proto.CloneOf(item.row.View)
-	view.Matter.Micrograms = item.Goods.Mass.GetMicrograms()
-	view.Matter.Origin = item.Goods.Origin
-	view.Matter.Bill = item.Goods.Bill
-	return view
 }
 
 // withKind returns a copy of goods that says what kind of goods they are.

@@ -111,7 +111,7 @@ func (item *Item) PaperDescription(notes telling.ShopNotes) string {
 	return description
 }
 
-// materials returns the outline of the goods as the book corrects them.
+// materials returns the outline of the goods.
 func (item *Item) materials() *summary.Summary {
 	item = item.WithGoods()
 	return item.outline(item.recordedParts())

@@ -129,5 +129,5 @@ func (w Watch) Registration(goods *custodyv1.ItemRegister) (string, error) {
 	return w.Goods(summary.Of(item)), nil
 }
 
-// Summary is like Goods for an item's summary. It judges a country that the book has corrected too.
+// Summary is like Goods for an item's summary. It judges both countries of a stored correction.
 func (w Watch) Summary(s *Summary) string { return w.Goods(s.Summary) }
