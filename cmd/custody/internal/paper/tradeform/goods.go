@@ -29,6 +29,7 @@ type part struct {
 	route      PartRoute
 	wasDiamond bool                   // before an amendment
 	components []provenance.Component // nil without the entries
+	correction string                 // both values of what the issuer corrects, or ""
 }
 
 // addGoods adds an item with its parts and concerns.
@@ -46,6 +47,7 @@ func (d *Document) addGoods(item Goods) {
 	for i, route := range RoutesOf(s) {
 		p := part{Part: &s.Parts[i], route: route, wasDiamond: slices.ContainsFunc(s.Concerns.OfPart(i+1), amendsDiamond)}
 		p.about = Point{Item: id, Subject: d.itemName(item.ID), Concern: summary.Concern{Part: i + 1}}
+		p.correction = correctionOf(s, i, d.details.Corrections[item.ID])
 		if i < len(entries) {
 			p.about.Subject = d.name(entries[i])
 			p.components = entries[i].Components
@@ -68,6 +70,18 @@ func (d *Document) addGoods(item Goods) {
 		}
 		d.Points = append(d.Points, point)
 	}
+}
+
+// correctionOf words those corrections of goods that are about the part with an index.
+func correctionOf(goods *summary.Summary, index int, corrections summary.Concerns) string {
+	var ofPart summary.Concern
+	for _, c := range corrections {
+		of := c.Changes[0].Of
+		if c.Part == index+1 || c.Part == 0 && (of == "" || of == summary.MaterialOf(goods.Parts[index].Matter)) {
+			ofPart.Changes = append(ofPart.Changes, c.Changes...)
+		}
+	}
+	return telling.Correction(ofPart)
 }
 
 // amendsDiamond reports whether a concern is an amendment that dropped a diamond, or made it something else.
@@ -95,6 +109,9 @@ func (d *Document) lines(wanted func(rules.Matter) bool) (total uint64) {
 		}
 		line := d.line(p)
 		line.What += telling.NatureMark(*p.Part)
+		if p.correction != "" {
+			line.What += "; the seller corrects the record: " + p.correction
+		}
 		d.Lines = append(d.Lines, line)
 		total = provenance.Sum(total, p.Matter.Mass)
 		unweighed = unweighed || p.Matter.Mass == 0

@@ -145,6 +145,8 @@ type Details struct {
 	StockNumbers map[ledger.ItemID]string
 	// Summaries are used where given. Their private concerns are left out.
 	Summaries summary.Known
+	// Corrections are what the issuer's book has stored against the records. Each is given beside its part.
+	Corrections map[ledger.ItemID]summary.Concerns
 	// Wording replaces the form's statement, and is marked as the business's own. It may have several lines.
 	Wording string
 }

@@ -84,23 +84,22 @@ func (s *Service) Certificate(ctx context.Context, r CertificateRequest) (*certi
 	c.Notice = s.notice()
 	c.Care = append(c.Care, format.AlloyCaveats(d.Summary)...)
 	c.Listed = builtin.Listings(d.Summary)
-	c.Calm = slices.Concat(link.repairs, correctionTexts(link.summary))
+	c.Calm = slices.Concat(link.repairs, correctionTexts(link.summary.Summary, link.summary.Corrections))
 	if gems != nil {
 		c.Notes = append(c.Notes, "The record does not name the kind of stone: "+telling.List(gems, "and")+" is the shop's statement.")
 	}
 	c.Warnings = slices.Concat(c.Warnings, link.repairs, link.claim.caveats)
-	if link.claim.corrected && link.claim.linkable && c.Notice == "" {
-		const text = "The QR code still shows what was recorded."
-		c.Warnings = append(c.Warnings, text)
-		c.Calm = append(c.Calm, text)
-	}
 	switch hasCode := c.Notice == ""; {
 	case link.claim.contradicted && hasCode:
 		warnings = append(warnings, business.Warning{Code: AnswerNotFiled, Message: "the certificate has no QR code, because " + notFiledText})
-	case !link.claim.linkable && !link.claim.contradicted && hasCode:
+	case link.claim.mixed && hasCode:
 		warnings = append(warnings, business.Warning{
 			Code: records.UnknownDelivery, Message: "the certificate has no QR code, because no tag says which delivery the piece is from; " +
 				"you can hand it out as it is, and scan the tag at the next sale",
+		})
+	case !link.claim.linkable && hasCode:
+		warnings = append(warnings, business.Warning{
+			Code: LinkOverstates, Message: "the certificate has no QR code, because " + correctedText + "; to get one, " + correctedStep,
 		})
 	}
 	if link.claim.mixed {

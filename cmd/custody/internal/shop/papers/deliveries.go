@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -41,8 +42,8 @@ type claim struct {
 	mixed bool
 	// contradicted means that the book has a supplier's answer against the record, which a link would not show.
 	contradicted bool
-	// corrected means that the book corrects the record, which a link still shows.
-	corrected bool
+	// corrections are the stored corrections of any of the deliveries, which a link would not show either.
+	corrections summary.Concerns
 	// gems are the shop's names for them, if those hold for all deliveries; gemsDiffer says that they do not.
 	gems       format.GemNames
 	gemsDiffer bool
@@ -55,6 +56,8 @@ func (c claim) shopNotes(item *stock.Item) (telling.ShopNotes, error) {
 	notes.Oiled = notes.Oiled && c.isOwnRecord && !c.mixed
 	return notes, err
 }
+
+const ofOtherDelivery = "Of a delivery that it may be from: "
 
 type knownSummaries = map[ledger.ItemID]*stock.Summary
 
@@ -69,8 +72,9 @@ func (s *Service) claimOf(
 		c.contradicted = true
 		c.linkable = false
 	}
-	c.caveats = append(c.caveats, correctionTexts(known[item])...)
-	c.corrected = len(known[item].Corrections) > 0
+	c.caveats = append(c.caveats, correctionTexts(known[item].Summary, known[item].Corrections)...)
+	c.corrections = append(c.corrections, known[item].Corrections...)
+	c.linkable = c.linkable && len(c.corrections) == 0
 	if slices.ContainsFunc(c.Parts, func(p summary.Part) bool { return p.Matter.Species == "other" }) {
 		var gemsErr error
 		c.gems, c.gemsDiffer, gemsErr = s.commonGems(item, candidates)
@@ -93,6 +97,16 @@ func (s *Service) commonClaim(
 		c.caveats = []string{"It may be from a delivery whose record was canceled or could not be checked."}
 	}
 	var all []*summary.Summary
+	toldCorrections := correctionTexts(own, known[item].Corrections)
+	add := func(delivery *stock.Summary) {
+		all = append(all, delivery.Summary)
+		c.corrections = append(c.corrections, delivery.Corrections...)
+		for _, text := range correctionTexts(delivery.Summary, delivery.Corrections) {
+			if !slices.Contains(toldCorrections, text) {
+				c.caveats = words.AppendOnce(c.caveats, ofOtherDelivery+text)
+			}
+		}
+	}
 	for _, id := range candidates {
 		if id == x.Of(item) || slices.ContainsFunc(samples, func(sample ledger.ItemID) bool { return x.Of(sample) == id }) {
 			continue
@@ -105,7 +119,7 @@ func (s *Service) commonClaim(
 		if err != nil {
 			return c, err
 		}
-		all = append(all, delivery.Summary)
+		add(delivery)
 	}
 	c.Summary = retail.Common(c.Summary, all...)
 	for _, id := range samples {
@@ -117,7 +131,7 @@ func (s *Service) commonClaim(
 		}
 		sample := known[id].Summary
 		c.Summary = retail.Common(c.Summary, sample)
-		all = append(all, sample)
+		add(known[id])
 		c.reduced = c.reduced || !slices.Equal(paperTrail(own), paperTrail(sample))
 	}
 	told := telling.Sentences(telling.ConcernsOf(own).Adverse())
@@ -125,7 +139,7 @@ func (s *Service) commonClaim(
 		for _, text := range append(telling.Sentences(telling.ConcernsOf(one).Adverse()), undisclosed(one, c.Summary)...) {
 			if !slices.Contains(told, text) {
 				told = append(told, text)
-				c.caveats = append(c.caveats, "Of a delivery that it may be from: "+text)
+				c.caveats = append(c.caveats, ofOtherDelivery+text)
 			}
 		}
 	}
@@ -234,10 +248,10 @@ func (s *Service) Undeclarable(ctx context.Context, items []ledger.ItemID) (omit
 	return omitted, nil
 }
 
-// correctionTexts words the book's corrections of goods for a seller's paper.
-func correctionTexts(goods *stock.Summary) (texts []string) {
-	for _, c := range goods.Corrections {
-		texts = append(texts, declaration.CorrectionText("seller", goods.Summary, c))
+// correctionTexts words the stored corrections of goods for a seller's paper. goods may be nil.
+func correctionTexts(goods *summary.Summary, corrections summary.Concerns) (texts []string) {
+	for _, c := range corrections {
+		texts = append(texts, declaration.CorrectionText("seller", goods, c))
 	}
 	return texts
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
@@ -75,13 +76,14 @@ func (t *Export) add(item *stock.Item) (err error) {
 	}
 	details := map[string]string{}
 	err = json.Unmarshal([]byte(cmp.Or(item.Details, "{}")), &details)
-	for _, c := range telling.Concerns(item.Shown().Filter(summary.Concern.Private)) {
+	for _, c := range telling.Concerns(item.Shown().Filter(stock.IsLeftOutOfExports)) {
 		t.Private = append(t.Private, Unprinted{telling.ItemConcern{Item: id.String(), Concern: c}, item.Title()})
 	}
 	// These columns are there only if a row needs them.
 	for header, text := range map[string]string{
 		"ledger concerns": format.Concerns(item.Shown().Public()), "ledger route": item.ShortRoute(),
-		"ledger lost sale": item.LostSale.Warning(),
+		"ledger lost sale":  item.LostSale.Warning(),
+		"ledger correction": strings.Join(correctionTexts(nil, item.Concerns.Filter(summary.Concern.Corrects)), " "),
 	} {
 		if delete(details, header); text != "" && details != nil {
 			details[header] = text

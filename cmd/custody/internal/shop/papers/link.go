@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"math"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -44,6 +42,12 @@ const (
 
 const notFiledText = "a supplier's answer contradicts the record, and a link would show only the record"
 
+// What keeps goods with a stored correction from getting a link, and what ends that.
+const (
+	correctedText = "your book corrects the record, and a link would show only the record"
+	correctedStep = "put the correction on the record first"
+)
+
 // LinkTerms says where and until when a share link answers. format.LinkReveals says what it shows.
 type LinkTerms struct {
 	Until time.Time
@@ -69,12 +73,12 @@ func (s *Service) ShareLink(ctx context.Context, item ledger.ItemID, terms LinkT
 	if link.claim.contradicted {
 		return SharedLink{}, fault.New(AnswerNotFiled, "", "%s gets no link, because %s", s.core.ItemName(item), notFiledText)
 	}
-	if !link.claim.linkable {
+	if link.claim.mixed {
 		return SharedLink{}, s.unknownDelivery(item)
 	}
-	if slices.ContainsFunc(link.line.Figures, func(f book.Figure) bool { return unrecorded.Gain(f.Change) <= 0 }) {
-		return SharedLink{}, fault.New(LinkOverstates, "", "a link to %s would show the karat or the metal that your book corrects; "+
-			"give a certificate, which has the correction", s.core.ItemName(item))
+	if !link.claim.linkable {
+		return SharedLink{}, fault.New(LinkOverstates, "", "%s gets no link, because %s; %s, or give a certificate, which has both values",
+			s.core.ItemName(item), correctedText, correctedStep)
 	}
 	public := map[ledger.ItemID]summary.Concerns{item: link.summary.Concerns}
 	concerns, err := s.PrivateConcerns(ctx, PrivateQuery{Items: []ledger.ItemID{item}, public: public})
@@ -109,7 +113,7 @@ func (s *Service) linkTo(ctx context.Context, item ledger.ItemID, number string,
 	if link.claim, err = s.claimOfPiece(ctx, item, link.summary, number); err != nil {
 		return link, err
 	}
-	if name := format.PaperName(link.piece, link.claim.Summary); name != link.piece {
+	if name := format.PaperName(stock.NameDespite(link.piece, link.claim.corrections), link.claim.Summary); name != link.piece {
 		link.warnings = append(link.warnings, business.Warning{Code: NameNotPrinted, Message: fmt.Sprintf(
 			"the record does not bear out %.80q, so that name is not printed; correct the name or the record", link.piece)})
 		link.piece = name

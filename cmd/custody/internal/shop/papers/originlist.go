@@ -52,7 +52,7 @@ type ProductOrigin struct {
 
 func newProductOrigin(l *stock.Item, notes telling.ShopNotes, home, notice string, c claim) ProductOrigin {
 	s := c.Summary
-	name := format.PaperName(l.NameWithoutOldSize(), s)
+	name := format.PaperName(stock.NameDespite(l.NameWithoutOldSize(), c.corrections), s)
 	s, _ = c.gems.Summary(s)
 	paperWords := format.PaperWords{ShopNotes: notes}
 	piece := paperWords.PieceOf(s, name, home)
@@ -151,7 +151,7 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	if err != nil {
 		return nil, err
 	}
-	var warned, unlinked, contradicted []string
+	var warned, unlinked, contradicted, corrected []string
 	listed := map[ledger.ItemID]bool{}
 	advised := map[string][]string{}             // the SKUs that each advice on a metal is for
 	slices.SortStableFunc(lines, stock.ByNumber) // a product comes before its returned pieces
@@ -181,9 +181,6 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		if err != nil {
 			return nil, err
 		}
-		if c.corrected && c.linkable && list.LinksEnd != "" {
-			c.caveats = append(c.caveats, "The link still shows what was recorded.")
-		}
 		if l, err = l.ForPaper(); err != nil {
 			return nil, err
 		}
@@ -204,6 +201,9 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 		if c.contradicted && list.LinksEnd != "" {
 			contradicted = append(contradicted, p.SKU)
 		}
+		if len(c.corrections) > 0 && list.LinksEnd != "" {
+			corrected = append(corrected, p.SKU)
+		}
 		if c.linkable {
 			if p.Link, err = link(l); err != nil {
 				return nil, err
@@ -217,6 +217,10 @@ func (s *Service) OriginList(ctx context.Context, r OriginListRequest) (*OriginL
 	if contradicted != nil {
 		list.Notes = append(list.Notes, "There is no link for "+words.Some(contradicted, 10, "and")+", because "+notFiledText+". "+
 			"Ask the supplier which is right, or file its answer as a finding.")
+	}
+	if corrected != nil {
+		list.Notes = append(list.Notes, "There is no link for "+words.Some(corrected, 10, "and")+", because "+correctedText+". "+
+			"To get one, "+correctedStep+".")
 	}
 	for _, advice := range slices.Sorted(maps.Keys(advised)) {
 		list.Notes = append(list.Notes, "For "+words.Some(advised[advice], 10, "and")+": "+advice+".")

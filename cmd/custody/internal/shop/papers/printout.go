@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/proof"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/report"
@@ -33,8 +34,9 @@ type Printout struct {
 	record       proof.Record
 	seen         []*seenItem // the goods whose entries are confidential; see AddSeen
 	holdings     map[ledger.ItemID]report.Holding
-	summaries    summary.Known // of the subjects
-	repairs      []string      // since the sale, as sentences
+	summaries    summary.Known                      // of the subjects
+	corrections  map[ledger.ItemID]summary.Concerns // the stored ones of the subjects; see ApplyBook
+	repairs      []string                           // since the sale, as sentences
 	self         ledger.PartyID
 	letterhead   look.Letterhead
 	wordings     map[tradeform.Kind]string
@@ -48,7 +50,7 @@ type Printout struct {
 func NewPrintout(record proof.Record) *Printout {
 	p := &Printout{
 		record: record, summaries: summary.Known{}, holdings: map[ledger.ItemID]report.Holding{},
-		pieces: map[ledger.ItemID]string{}, stockNumbers: map[ledger.ItemID]string{},
+		pieces: map[ledger.ItemID]string{}, stockNumbers: map[ledger.ItemID]string{}, corrections: map[ledger.ItemID]summary.Concerns{},
 	}
 	for _, item := range record.Graph.Subjects {
 		p.summaries[item.ID] = record.Summarized(item).Joined()
@@ -145,7 +147,8 @@ func (p *Printout) AddBook(s *Service) error {
 				goods = summary.Of(g.Item(item))
 			}
 			if goods != nil && goods.Matter.Form == custodyv1.Form_FORM_PIECE {
-				p.pieces[item] = format.PaperName(format.WithoutOldSize(label.Name, label.Details), goods)
+				name := stock.NameDespite(format.WithoutOldSize(label.Name, label.Details), p.corrections[subject])
+				p.pieces[item] = format.PaperName(name, goods)
 			}
 		}
 	}
@@ -165,7 +168,7 @@ func (p *Printout) AddBook(s *Service) error {
 // SyncBook makes sure that ApplyBook judges by today's records.
 func (s *Service) SyncBook(ctx context.Context) error { return s.core.SyncForPaper(ctx) }
 
-// ApplyBook gives the summaries the book's corrections and the suppliers' contrary answers. AddBook does that too.
+// ApplyBook adds the suppliers' contrary answers and the stored corrections. AddBook does that too.
 func (p *Printout) ApplyBook(s *Service) error {
 	for _, item := range p.Items() {
 		known, err := s.core.Stock.SummaryOf(item, p.summaries[item])
@@ -173,7 +176,8 @@ func (p *Printout) ApplyBook(s *Service) error {
 			return err
 		}
 		p.summaries[item] = known.Summary
-		for _, text := range correctionTexts(known) {
+		p.corrections[item] = known.Corrections
+		for _, text := range correctionTexts(known.Summary, known.Corrections) {
 			p.Since = append(p.Since, report.Flag{Code: report.FlagCorrected, Item: item.String(), Text: text})
 		}
 	}
@@ -243,6 +247,7 @@ func (p *Printout) Form(r FormRequest) (*tradeform.Document, error) {
 	d := tradeform.Details{
 		Self: p.self, Letterhead: p.letterhead, StockNumbers: p.stockNumbers, Names: p.Names,
 		Invoice: p.sale.Invoice, Date: p.locale.Day(r.Date), InWords: r.InWords, Summaries: p.summaries,
+		Corrections: p.corrections,
 	}
 	d.To = r.To
 	d.Wording = p.wordings[r.Kind]

@@ -124,6 +124,9 @@ func (s *Service) PrintShipment(ctx context.Context, w io.Writer, id string, pac
 		if err := s.describeLine(ctx, line, deliveries); err != nil {
 			return nil, err
 		}
+		if line.Materials == nil && line.item != nil && !(page.Incoming && line.IsRestated) { // the goods are still described
+			line.Caveats = correctionTexts(nil, line.item.Concerns.Filter(summary.Concern.Corrects))
+		}
 		if line.advice != "" && !page.Incoming {
 			warnings = append(warnings, business.Warning{Code: MetalNotDisclosed, Message: cmp.Or(line.SenderStock, line.Label) + ": " + line.advice})
 		}

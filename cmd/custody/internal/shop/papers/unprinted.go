@@ -41,7 +41,7 @@ func (u Unprinted) String() string {
 	text := words.OneLine(u.Name) + ": " + u.Ranked()
 	switch {
 	case u.Corrects():
-		text += " New papers give this, but the record itself is unchanged."
+		text += " New papers give both values. Earlier links and proof files give only the recorded one, until the record has the correction."
 	case unrecorded.IsProposal(u.Concern.Concern):
 		text += " New papers give this. Links and proof files do not, until the owner adopts the proposal."
 	case u.IsContraryAnswer():

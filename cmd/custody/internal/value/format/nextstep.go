@@ -27,7 +27,7 @@ var concernSteps = map[summary.Code]string{
 	summary.AnswerUnrecorded:     "Ask the supplier which is right. If the supplier is, correct your record, and tell any buyer.",
 	summary.RepairPartUnrecorded: "Tell the customer, and offer to replace the part.",
 	summary.OriginMisread:        "Compare the origin with your list, and confirm or correct it.",
-	summary.CorrectedInBook:      "Give buyers your own papers, because links and QR codes lack this correction.",
+	summary.CorrectedInBook:      "Put the correction on the record. Until then, your papers give both values, and the goods get no link or QR code.",
 
 	summary.DisputeOpen:       "Keep the goods, and wait for the associations' ruling.",
 	summary.NatureFound:       haveTested,
