@@ -20,8 +20,9 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
-// Outputs read stock.Item, which has the book's corrections. An output that read the ledger's own record would have to
-// apply them itself, and could forget to. The check in this file uses types, so no variable or alias hides a record.
+// Outputs read stock.Item, which applies the suppliers' contrary answers and has the stored corrections. An output that
+// read the ledger's own record would have to add them itself, and could forget to. The check in this file uses types,
+// so no variable or alias hides a record.
 
 // outputGroups are the folders below clientRoot that show goods to people or programs.
 var outputGroups = []string{"cli", "web", "shop/papers", "shop/feed"}
