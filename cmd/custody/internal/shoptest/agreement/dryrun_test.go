@@ -56,7 +56,7 @@ func TestDryRunChangesNothingAndAgreesWithTheRealRun(t *testing.T) {
 		{owner, register + "A", 0, ""},
 		{owner, register + "B --pieces 10", 0, ""},
 		{owner, "transform split B --take 2", 0, ""},
-		{owner, "sell A --price 9EUR --paid cash=10EUR", 0, planning.PaymentMismatch},
+		{owner, "sell A --price 9EUR --paid cash=10EUR --accept payment-mismatch", 0, planning.PaymentMismatch},
 		{owner, "sell A", 2, ""},
 		{owner, register + "C --origin BW --mine " + strings.Repeat("m", 65), 1, ""},
 		{owner, "shipment send B --kind memo --until 5d" + to, 0, shipping.NoPrice},

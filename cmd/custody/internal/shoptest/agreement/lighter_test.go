@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	checkpage "github.com/custodyledger/custodyledger/node/web/check"
@@ -18,7 +17,7 @@ var accusation = regexp.MustCompile(`(?i)may raise the value|upgraded|lasting wa
 // A shop sells rings whose gold was calculated from their weight, and then makes their stones lighter.
 func TestLighterStoneRaisesNoWarning(t *testing.T) {
 	suitetest.NeedLong(t)
-	w := newWorldOn(t, ledger.RulesVersion5, false)
+	w := newWorldOf(t, false)
 	p := newPlayer(t, map[string]*company{"owner": w.owner})
 	p.play("as owner")
 	p.types("import", p.file(".csv", "SKU,Description,Metal,Weight (g),Stone,Carat,Qty\n"+

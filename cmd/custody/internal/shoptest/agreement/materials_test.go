@@ -8,7 +8,6 @@ import (
 
 	"golang.org/x/net/html"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -129,7 +128,7 @@ func checkOwnersAndRoutes(t *testing.T, w *world) {
 // An invoice that is printed again has the goods that were sent, whatever either side has done since.
 func TestInvoicesPrintedAgain(t *testing.T) {
 	suitetest.NeedLong(t)
-	w := newWorldOn(t, ledger.RulesVersion5, true)
+	w := newWorldOf(t, true)
 	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": w.holder})
 	p.playAll("as buyer", "inbox", "register --stock NEW "+madeUpStone, "as owner",
 		`business --invoice-text "First <warranty>"`, "each RING,LENT register --stock % "+madeUpRing,
@@ -164,7 +163,7 @@ func TestInvoicesPrintedAgain(t *testing.T) {
 // Neither copy of an invoice gives what the buyer did later as the seller's word.
 func TestInvoicesKeepTheSellersWord(t *testing.T) {
 	suitetest.NeedLong(t)
-	w := newWorldOn(t, ledger.RulesVersion5, true)
+	w := newWorldOf(t, true)
 	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": w.holder})
 	const diamonds = ` --bill "material=diamond stage=polished mass=0.2ct count=4 nature=`
 	p.playAll("as buyer", "inbox", "as owner",

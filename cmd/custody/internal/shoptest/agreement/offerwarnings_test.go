@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
@@ -21,7 +20,7 @@ func (p *player) offerDoubtedStones() {
 
 func TestBuyerSeesTheWarningsOfTheSellersBook(t *testing.T) {
 	suitetest.NeedLong(t)
-	w := newWorldOn(t, ledger.RulesVersion5, true)
+	w := newWorldOf(t, true)
 	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": w.holder})
 	p.playAll("as buyer", "inbox")
 	p.offerDoubtedStones()
@@ -65,7 +64,7 @@ func TestBuyerSeesTheWarningsOfTheSellersBook(t *testing.T) {
 
 func TestLinesInDoubtComeFirstAndAreNotSelected(t *testing.T) {
 	suitetest.NeedLong(t)
-	w := newWorldOn(t, ledger.RulesVersion5, true)
+	w := newWorldOf(t, true)
 	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": w.holder})
 	const register = `register --carat 1.5 --nature natural --acquired bought-from-non-member --supplier "` + doubtingSupplier + `" --yes `
 	p.playAll("as buyer", "inbox", "as owner",

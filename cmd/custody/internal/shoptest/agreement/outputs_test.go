@@ -38,8 +38,7 @@ func TestOutputsAgree(t *testing.T) {
 		if shoptest.IsConfidential(0) == confidential || shoptest.IsConfidential(1) == confidential {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				// The table has corrections that only a book keeps. TestEverySlip has the fixes of rules version 5.
-				outputsAgree(t, newWorldOn(t, ledger.RulesVersion4, confidential), cases)
+				outputsAgree(t, newWorldOf(t, confidential), cases)
 			})
 			t.Run("generated "+name, func(t *testing.T) {
 				t.Parallel()
@@ -250,9 +249,21 @@ func lists(t *testing.T, b *company, all []*goods) {
 	check(t, "list", private, inLines(b.types("list", "--limit=1000")), all...)
 	export := b.run("list", "--csv")
 	check(t, "list CSV", 0, inLines(export.stdout), all...)
-	check(t, "exporting a list", private, inLines(export.stderr), filter(all, func(g *goods) bool { return g.private })...)
+	check(t, "exporting a list", private, inLines(export.stderr), filter(all, func(g *goods) bool { return g.private && !g.corrected })...)
+	for _, g := range filter(all, func(g *goods) bool { return g.corrected }) {
+		if row := linesWith(g.item.String(), export.stdout); !strings.Contains(row, "corrects the record") {
+			t.Errorf("list CSV: %s: lacks the correction: %s", g, row)
+		}
+	}
 	check(t, "inbox JSON", private|newsOnly, inJSON(b.json("inbox")), all...)
-	check(t, "inbox", private|newsOnly, inLines(b.types("inbox")), all...)
+	inbox := b.types("inbox")
+	check(t, "inbox", private|newsOnly, inLines(inbox), filter(all, func(g *goods) bool { return !g.corrected })...)
+	for _, g := range filter(all, func(g *goods) bool { return g.corrected }) { // the seller's own word is a task, and no news
+		task := linesWith("custody correct --kept", inbox)
+		if namesSetPart := g.placement == setStone && strings.Contains(task, "14K (recorded: 24K)"); !g.isIn(task) && !namesSetPart {
+			t.Errorf("inbox: %s: has no task to sign the correction:\n%s", g, inbox)
+		}
+	}
 	each(t, all, func(g *goods, id string) {
 		check(t, "show JSON", private|details|describes, inJSON(b.json("show", id)), g)
 		check(t, "show", private|details|describes|origins, inText(b.types("show", g.label)), g)

@@ -25,7 +25,7 @@ import (
 func TestPapersAgreeWithTheRecord(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	w := newWorldOn(t, ledger.RulesVersion4, false) // on which papers must add the corrections that only the book keeps
+	w := newWorld(t)
 	b := w.holder
 	t.Run("owners and routes", func(t *testing.T) { try(t, "a ring with a new stone", func() { checkOwnersAndRoutes(t, w) }) })
 	for seed := range suitetest.Size(6, 36) {
@@ -102,14 +102,16 @@ func (r *randomGoods) make(turn int) {
 	}
 	r.record(register...)
 	switch step := r.IntN(4); {
-	case turn%8 == 4: // only the book can keep these
-		lower := "gold 10k"
-		if strings.Contains(r.typed[0], "silver 925") {
-			lower = "silver 800"
-		}
+	case turn%8 == 4: // an earlier release has kept these in the book
 		r.record("transform", "size", r.stock, "--less=0.1234g", "--yes")
-		r.record("undo", "--bench", r.stock, "--yes")
-		r.record("correct", r.stock, "--set", "1.material="+lower, "--yes")
+		item := r.idOf(r.stock)
+		metal := r.summaryOf(item).Parts[0].Matter
+		of, lower := summary.MaterialOf(metal), "4170"
+		if of == "silver" {
+			lower = "8000"
+		}
+		r.storeCorrection(item, 1, summary.Change{Of: of, Field: summary.FieldFineness, Was: fmt.Sprint(unrecorded.Fineness(metal)), Now: lower})
+		r.storeCorrection(item, 1, summary.Change{Of: of, Field: summary.FieldWeight, Was: fmt.Sprint(metal.Mass), Now: fmt.Sprint(metal.Mass + 123_400)})
 		r.inBook = true
 	case step == 0:
 		r.record("correct", r.stock, "--set", "1.material=gold 10k", "--yes")
@@ -128,35 +130,30 @@ func (r *randomGoods) make(turn int) {
 	}
 }
 
-// summaryOf returns the summary of an item with the book's corrections, and as it is recorded.
-func (b *company) summaryOf(item ledger.ItemID) (told, recorded *summary.Summary) {
-	b.withShop(func(s *shop.Service) {
-		recorded = must(s.FreshSummary(b.t.Context(), nil, item)).Summary
-		told = new(*recorded)
-		unrecorded.ApplyCorrections(told, must(s.Item(item)).Concerns.Filter(summary.Concern.Corrects))
-	})
-	return told, recorded
+func (b *company) summaryOf(item ledger.ItemID) (recorded *summary.Summary) {
+	b.withShop(func(s *shop.Service) { recorded = must(s.FreshSummary(b.t.Context(), nil, item)).Summary })
+	return recorded
 }
 
 var (
-	formerInBook   = regexp.MustCompile(`\(recorded: [^)]*\)`)
-	declarantsWord = regexp.MustCompile(`corrects the record: [^|]*\)|[\d.]+ g\*`)
+	// storedCorrection matches a correction with both values. Its group is the recorded one.
+	storedCorrection = regexp.MustCompile(`the \w+ (?:is|weighs) [^|(]*\(recorded: ([^)]*)\)`)
+	declarantsWeight = regexp.MustCompile(`[\d.]+ g\*`)
 )
 
 func (r *randomGoods) checkPapers(t *testing.T) {
 	products := r.path(".json")
 	r.types("origins", r.stock, "--no-links", "--out", products)
 	product := decode[papers.OriginList](read(products)).Products[0]
-	s, recorded := r.summaryOf(must(ledger.ParseItemID(product.Item)))
+	s := r.summaryOf(must(ledger.ParseItemID(product.Item)))
 	check := func(paper string, c claims, texts ...string) {
 		text := strings.Join(texts, " | ")
-		if paper != "tag" && paper != "workbook" && formerInBook.MatchString(text) != r.inBook {
+		if paper != "workbook" && storedCorrection.MatchString(text) != r.inBook {
 			t.Errorf("%s: %s\ngives a correction: %t", paper, r, !r.inBook)
 		}
-		if c.of == recorded { // its figures follow the record, and the correction stands beside them
-			text = declarantsWord.ReplaceAllString(text, "")
-		}
-		if faults := c.faults(formerInBook.ReplaceAllString(text, "")); faults != nil {
+		// The figures follow the record, and the correction stands beside them.
+		text = declarantsWeight.ReplaceAllString(storedCorrection.ReplaceAllString(text, "$1"), "")
+		if faults := c.faults(text); faults != nil {
 			t.Errorf("%s: %s\n%s", paper, r, strings.Join(faults, "\n"))
 		}
 	}
@@ -181,9 +178,9 @@ func (r *randomGoods) checkPapers(t *testing.T) {
 	folder := r.path("")
 	r.types("declare", r.stock, "--out", folder)
 	isMarked := func(text string) bool { return text == r.name } // the declaration's tests check its asterisk
-	check("declaration", claims{of: recorded, complete: true}, slices.DeleteFunc(textsOf(read(folder, "declaration.html"), "td", "th", "h3"), isMarked)...)
-	checkRows("declaration", recorded, tableRows(read(folder, "declaration.html"), "materials"))
-	check("workbook", claims{of: recorded, complete: true, exact: true}, recordedCells(filepath.Join(folder, "declaration.xlsx"))...)
+	check("declaration", claims{of: s, complete: true}, slices.DeleteFunc(textsOf(read(folder, "declaration.html"), "td", "th", "h3"), isMarked)...)
+	checkRows("declaration", s, tableRows(read(folder, "declaration.html"), "materials"))
+	check("workbook", claims{of: s, complete: true, exact: true}, recordedCells(filepath.Join(folder, "declaration.xlsx"))...)
 
 	// Both copies of a memo to a member, and then an invoice to a business outside the ledger.
 	memo := "M" + r.stock

@@ -30,7 +30,7 @@ func TestMultipliedParcelHasTheMark(t *testing.T) {
 }
 
 func checkMultipliedParcel(t *testing.T, confidential bool) {
-	w := newWorldOn(t, ledger.RulesVersion5, confidential)
+	w := newWorldOf(t, confidential)
 	trader := w.admit("Example Trader", custodyv1.Role_ROLE_DEALER)
 	w.equip(trader)
 	p := newPlayer(t, map[string]*company{"owner": w.owner, "trader": trader, "buyer": w.holder})

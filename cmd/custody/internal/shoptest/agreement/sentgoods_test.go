@@ -5,14 +5,13 @@ import (
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
 // Both copies of a memo, and an invoice to a non-member, tell of a later fix exactly while that fix stands.
 func TestShipmentsTellOfLaterFixes(t *testing.T) {
 	suitetest.NeedLong(t)
-	w := newWorldOn(t, ledger.RulesVersion5, true)
+	w := newWorldOf(t, true)
 	p := newPlayer(t, map[string]*company{"owner": w.owner, "holder": w.holder})
 	for _, line := range []string{
 		"as holder", "inbox", "as owner",
@@ -56,7 +55,7 @@ func TestInvoiceOfAPartAfterAFix(t *testing.T) {
 }
 
 func checkInvoiceOfAPartAfterAFix(t *testing.T, splitFlag string) {
-	w := newWorldOn(t, ledger.RulesVersion5, false)
+	w := newWorldOf(t, false)
 	p := newPlayer(t, map[string]*company{"owner": w.owner, "buyer": w.holder})
 	for _, line := range []string{
 		"as buyer", "inbox", "as owner",

@@ -14,7 +14,6 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/registry"
-	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
@@ -109,14 +108,14 @@ var situations = []situation{
 	soldToMember,
 }
 
-// TestEverySlip fixes each slip in each situation under rules version 5, checks that no other value has changed, and
+// TestEverySlip fixes each slip in each situation, checks that no other value has changed, and
 // undoes the fix.
 func TestEverySlip(t *testing.T) {
 	suitetest.NeedLong(t)
 	selected := suitetest.Slice(t, slipSlices, slipCases())
 	for name, confidential := range map[string]bool{"confidential": true, "open": false} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorldOn(t, ledger.RulesVersion5, confidential)
+			w := newWorldOf(t, confidential)
 			for column, situation := range situations {
 				cases := slices.DeleteFunc(slices.Clone(selected), func(c slipCase) bool {
 					return c.confidential != confidential || c.column != column

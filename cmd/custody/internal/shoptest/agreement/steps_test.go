@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	pt "github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -318,7 +319,7 @@ func answer(args ...string) step {
 func answerOnItem(flag string) step { return func(g *goods) { answer(g.subject.String(), flag)(g) } }
 
 func lowerKarat(g *goods) {
-	g.seller.types("correct", g.subject.String(), "--set=material=gold 14k", "--yes")
+	g.seller.storeCorrection(g.subject, 0, summary.Change{Of: "gold", Field: summary.FieldFineness, Was: "10000", Now: "5850"})
 }
 
 func filedAsFinding(g *goods) {

@@ -20,11 +20,14 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/admin"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/audit"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli/trade"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
@@ -73,14 +76,10 @@ type company struct {
 func newWorld(t *testing.T) *world { return newWorldOf(t, false) }
 
 func newWorldOf(t *testing.T, confidential bool) *world {
-	return newWorldOn(t, ledger.RulesVersionNewest, confidential)
-}
-
-func newWorldOn(t *testing.T, rulesVersion uint32, confidential bool) *world {
 	w := &world{t: t, confidential: confidential, heads: map[ledger.ItemID]ledger.EventID{}}
 	w.net = must(localnet.Run(t.Context(), localnet.Options{
 		Dir: t.TempDir(), Program: programtest.Path(t, "custodyd"), Members: localnet.MadeUp()[:1],
-		RulesVersion: rulesVersion, OpenTrade: !confidential,
+		RulesVersion: ledger.RulesVersionNewest, OpenTrade: !confidential,
 	}))
 	t.Cleanup(w.net.Close)
 	w.client = must(w.net.NewClient(0))
@@ -212,12 +211,31 @@ func (b *company) newApp(stdout, stderr io.Writer) *cli.App {
 
 // withShop opens the company's book for the length of a call.
 func (b *company) withShop(use func(*shop.Service)) {
+	b.withCore(func(s *shop.Service, _ *core.Core) { use(s) })
+}
+
+// withCore is withShop for a call that does what no command can.
+func (b *company) withCore(use func(*shop.Service, *core.Core)) {
 	a := b.newApp(io.Discard, io.Discard)
 	defer a.Close()
 	must(0, a.ChooseProfile())
-	s := must(shop.Open(&a.Account))
+	c := must(core.Open(&a.Account))
+	s := shop.New(c)
 	defer s.Close()
-	use(s)
+	use(s, c)
+}
+
+// storeCorrection writes into the company's book a correction of one line, or of loose goods for 0, as releases before
+// 0.10.0 did.
+func (b *company) storeCorrection(item ledger.ItemID, line uint32, change summary.Change) {
+	b.withCore(func(s *shop.Service, c *core.Core) {
+		must(0, s.Sync(b.t.Context()))
+		must(0, c.WriteNotes(book.Correction{Change: change, Line: line, Size: c.Synced()}.Note(item)))
+	})
+}
+
+func (b *company) idOf(stock string) ledger.ItemID {
+	return must(ledger.ParseItemID(decode[struct{ Item string }](b.json("show", stock)).Item))
 }
 
 // label gives stock numbers to goods.
