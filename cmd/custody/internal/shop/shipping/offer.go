@@ -101,10 +101,25 @@ func (s *Service) PlanOffer(ctx context.Context, t stock.Target, o Sending) (*pl
 	return s.core.Planner.FindDuplicates(ctx, p)
 }
 
+// reasonIfGone is the reason that the ledger gives for an offer of goods that the business no longer has.
+func reasonIfGone(view *custodyv1.ItemView) ledger.Reason {
+	switch {
+	case view.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_VOID:
+		return ledger.ItemVoided
+	case view.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_CONSUMED:
+		return ledger.ItemConsumed
+	case view.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_DESTROYED:
+		return ledger.ItemDestroyed
+	case view.GetCustody().GetOutside() != nil:
+		return ledger.ItemOutside
+	}
+	return ledger.NotHolder
+}
+
 // offer makes p an offer. It asks a node only to explain an obstacle.
 func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan, o Sending) (err error) {
 	if o.To = cmp.Or(o.To, OtherSide(o.Mode, p.Goods.Raw().View)); o.To == (ledger.PartyID{}) {
-		if s.core.Planner.Expect(ctx, p, ledger.NotHolder, stock.Gone); p.Obstacle != nil {
+		if s.core.Planner.Expect(ctx, p, reasonIfGone(p.Goods.Raw().View), stock.Gone); p.Obstacle != nil {
 			return p.Obstacle
 		}
 		return fault.New(fault.Missing, "to", "the receiver is missing: say who gets the goods, by name or id")
@@ -142,7 +157,7 @@ func (s *Service) offer(ctx context.Context, n business.Namer, p *planning.Plan,
 		return fault.New(fault.Invalid, "invoice", "an invoice number is kept for sales only; leave it out")
 	}
 	p.Obstacle = cmp.Or(checkTerm(n, o, p.Goods), s.checkPartOfLot(p.Goods, o.Part))
-	s.core.Planner.Expect(ctx, p, ledger.NotHolder, stock.Gone)
+	s.core.Planner.Expect(ctx, p, reasonIfGone(p.Goods.Raw().View), stock.Gone)
 	if o.Mode != custodyv1.Mode_MODE_SERVICE && o.Mode != custodyv1.Mode_MODE_CARRIER {
 		s.core.Planner.Expect(ctx, p, ledger.NotOwner, stock.InRepair)
 	}
