@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/ledgertest/releasedtest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
 )
 
@@ -112,7 +113,7 @@ func TestAloneDamagedNodeNeedsItsBackup(t *testing.T) {
 func TestAloneStatusNamesTheRulesInForce(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	c := sizedOnRules4(t, t.TempDir())
+	c := storedShop(t, t.TempDir(), "350d5ede", releasedtest.Ledger)
 	c.run("gov", "activate", "--yes")
 	for range 3 {
 		stopOwnNodes(c.home) // the node then starts while status asks

@@ -23,7 +23,7 @@ var printAdvice = advice{
 
 	papers.ConcernDeclared: "It is printed on the document. Settle it, or leave these goods out; 'custody show ITEM' says more.",
 	papers.ConcernRelated:  "The declaration says so too. Check whether it also applies to these goods.",
-	papers.RecordCorrected: "The declaration says so as a warning and beside the origin. Its totals still follow the record, which cannot be amended.",
+	papers.RecordCorrected: "The declaration says so as a warning and beside the origin. Its totals follow the record until you run 'custody correct --kept'.",
 	papers.RecordMisread:   "Run 'custody correct --misread', which amends the record where it still can. Then declare again.",
 	papers.EarlierCountry: "No correction removes an earlier country. If it was a mistake, get your supplier's document of the true origin, " +
 		"and ask your customs broker whether you may sign with it. Or leave these goods out.",

@@ -145,8 +145,8 @@ func TestPapersGiveACorrectionThatTheBookKeeps(t *testing.T) {
 
 	labels, _, err := s.Papers.Labels(ctx, papers.LabelsRequest{Items: []ledger.ItemID{item.ID}, LinkTerms: s.terms()})
 	WantEqual(t, "link of the label", Must(labels, err)[0].Link, "")
-	link := Must(s.Papers.ShareLink(ctx, item.ID, s.terms()))
-	WantEqual(t, "concern beside the link", link.Concerns[0].Code, summary.CorrectedInBook)
+	_, err = s.Papers.ShareLink(ctx, item.ID, s.terms())
+	WantEqual(t, "a link", fault.CodeOf(err), papers.LinkOverstates)
 
 	d := Must(s.Papers.Declare(ctx, papers.DeclareRequest{}))
 	WantText(t, d.Items[0].Own.Name, "recorded: India")

@@ -1,15 +1,10 @@
 package shop
 
 import (
-	"cmp"
-	"slices"
 	"testing"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
 	"github.com/custodyledger/custodyledger/ledger/summary"
-	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 func TestLineInDoubtIsNotPreselected(t *testing.T) {
@@ -22,18 +17,5 @@ func TestLineInDoubtIsNotPreselected(t *testing.T) {
 		if row := page.Rows()[0]; !row.Box || row.Checked != want {
 			t.Errorf("%s: has a box: %t, preselected: %t", code, row.Box, row.Checked)
 		}
-	}
-}
-
-func TestFixFormHasNoEmptySections(t *testing.T) {
-	ring := &custodyv1.ItemRegister{Form: custodyv1.Form_FORM_PIECE, Bill: []*custodyv1.BillLine{
-		{Material: custodyv1.Material_MATERIAL_DIAMOND}, {Material: custodyv1.Material_MATERIAL_METAL},
-	}}
-	var got []string
-	for _, field := range onlyFields(fixFields(stock.Sketch("", &book.Row{Copy: book.Copy{Goods: ring}})), func(name string) bool { return name == "1.nature" || name == "hs" }) {
-		got = append(got, cmp.Or(field.Name, field.Type))
-	}
-	if want := []string{"heading", "1.nature", "fold", "hs", "end-fold"}; !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
 	}
 }

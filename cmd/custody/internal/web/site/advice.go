@@ -118,7 +118,7 @@ var NextSteps = map[fault.Code]string{
 	papers.NotAsShipped: "Open Stock, select the goods of this invoice and what you made of them, and choose Declare origin. " +
 		"Tell your customs broker that this declaration describes today's goods, and not the shipment.",
 	papers.ConcernDeclared: "It is printed on the document. Settle it, or leave these goods out; their own pages say more.",
-	papers.RecordCorrected: "The declaration says so as a warning and beside the origin. Its totals still follow the record, which cannot be amended.",
+	papers.RecordCorrected: "The declaration says so as a warning and beside the origin. Its totals follow the record until you choose Put them on the record on Today.",
 	papers.RecordMisread:   "Choose Correct them on Today, which amends the record where it still can. Then declare again.",
 	papers.EarlierCountry: "No correction removes an earlier country. If it was a mistake, get your supplier's document of the true origin, " +
 		"and ask your customs broker whether you may sign with it. Or leave these goods out.",
