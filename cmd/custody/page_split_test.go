@@ -21,7 +21,7 @@ func TestPageKeepsSupplierOfSplitGoods(t *testing.T) {
 		shop.types("answer", "Example Chains", "C-1", "--countries", country, "--file=letter.txt")
 	}
 	shop.types("sell", "C-1", "--part=1")
-	shop.types("register", "--stock=D-1", "--carat=1.5", "--nature=natural", "--origin=RU", "--acquired=produced")
+	shop.types("register", "--stock=D-1", "--carat=1.5", "--nature=natural", "--origin=RU", "--acquired=produced", "--accept=goods-listed")
 	shop.open("--passphrase-file=passphrase")
 
 	_, page := pageGet(shop.Address + "stock?supplier=Example+Chains")

@@ -117,7 +117,7 @@ func (p *play) mixMelee(ctx context.Context) [][]string {
 	seller, maker := p.dealers[meleeDealer], p.dealers[ringMaker]
 	const polished = " material=diamond nature=natural stage=polished"
 	first := p.registers(ctx, seller, "bought-from-non-member", "mass=1.5ct count=100 origin=BW"+polished)
-	second := p.registers(ctx, seller, "bought-from-non-member", "mass=0.5ct count=50 origin=RU"+polished)
+	second := p.registers(ctx, seller, "bought-from-non-member", "mass=0.5ct count=50 origin=RU"+polished, "--accept", "goods-listed")
 	merged := p.types(ctx, seller, "transform", "merge", first, second, "--out", "mass=2ct count=150")
 	p.ring.melee = merged.Outputs[0]
 	p.ring.halo = p.passes(ctx, seller, maker, p.ring.melee, "sale", "--part", "0.6ct/45")

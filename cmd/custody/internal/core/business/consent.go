@@ -29,6 +29,10 @@ func (c Consent) Check(warnings []Warning) error {
 	if len(open) == 0 {
 		return nil
 	}
+	// A warning about the request has a more exact code than one about a concern of the goods, and so comes first.
+	if at := slices.IndexFunc(open, func(w Warning) bool { return w.Concern == nil }); at > 0 {
+		open[0], open[at] = open[at], open[0]
+	}
 	return &NotAccepted{open[0].Err(), open}
 }
 

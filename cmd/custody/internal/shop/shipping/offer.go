@@ -110,6 +110,8 @@ func reasonIfGone(view *custodyv1.ItemView) ledger.Reason {
 		return ledger.ItemConsumed
 	case view.GetStatus() == custodyv1.ItemStatus_ITEM_STATUS_DESTROYED:
 		return ledger.ItemDestroyed
+	case len(view.GetWithin()) > 0:
+		return ledger.SetInPiece
 	case view.GetCustody().GetOutside() != nil:
 		return ledger.ItemOutside
 	}
