@@ -59,9 +59,9 @@ func TestStoredShopsMoveUpAtTheirFirstWrite(t *testing.T) {
 			c.run("sell", stored.stock, "--dry-run")
 			c.wantRules(stored.rules)
 
-			c.run("sell", stored.stock, "--price=900USD")
+			c.run("sell", stored.stock, "--part=1", "--price=777USD")
 			c.wantRules(ledger.RulesVersionNewest)
-			wantText(t, c.run("show", stored.stock, "-o", "json"), `"state": "gone"`)
+			wantText(t, c.run("sales"), "777 USD")
 			backups := sure(filepath.Glob(c.path("backups/*.custody-backup")))
 			if stored.rules < ledger.RulesVersionNewest && len(backups) == 0 {
 				t.Error("the default folder has no backup from before the move")
@@ -77,9 +77,9 @@ func TestStoredShopMovesUpOnThePage(t *testing.T) {
 	shop.env = append(shop.env, "CUSTODY_PASSPHRASE_FILE=passphrase")
 	shop.doubleClick()
 
-	shop.Click("Stock", "A-3", "Sell")
+	shop.Click("Stock", "Sterling silver bracelet", "Sell")
 	c.wantRules(ledger.RulesVersion4)
 	shop.Click("Continue", "Yes")
-	shop.comesTo("Sold A-3")
+	shop.comesTo("Sold 1 of A-3")
 	c.wantRules(ledger.RulesVersionNewest)
 }

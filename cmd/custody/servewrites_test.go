@@ -92,7 +92,10 @@ func TestAPIFilesAContraryAnswer(t *testing.T) {
 		t.Error("the answer is not in the book alone")
 	}
 
-	ask[api.AnswerResult](s, "/answers", object{"supplier": "Example Gems", "file_finding": true})
+	filing := object{"supplier": "Example Gems", "file_finding": true}
+	s.refuses(api.NotAccepted, s.token, "/answers", filing)
+	filing["accept"] = []fault.Code{origin.ContraryFinding}
+	ask[api.AnswerResult](s, "/answers", filing)
 	if has(summary.AnswerUnrecorded) || !has(summary.OriginFound) {
 		t.Error("the filed answer is not on the ledger alone")
 	}

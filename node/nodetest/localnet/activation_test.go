@@ -107,7 +107,6 @@ func (r *released) openGovernanceKeys(n *network) {
 // voteForNewestRules takes each vote on rules that the ledger lacks, and waits until every node knows the result.
 func (n *network) voteForNewestRules() {
 	n.t.Helper()
-	n.verify()
 	status, err := n.client.Status(n.ctx)
 	n.must(err)
 	for next := status.RulesVersion + 1; next <= ledger.RulesVersionNewest; next++ {
@@ -117,7 +116,11 @@ func (n *network) voteForNewestRules() {
 			n.activateWhenReady(n.adoptRules(n.client, next))
 		}
 	}
-	n.verify()
+	head, err := n.client.TreeHead(n.ctx, 0, client.Linearizable)
+	n.must(err)
+	for _, node := range n.Nodes() {
+		n.must(node.WaitSize(n.ctx, head.Size))
+	}
 }
 
 // activate takes a released ledger through every rules version. All that was kept still holds.

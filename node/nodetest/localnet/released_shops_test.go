@@ -45,7 +45,6 @@ func releasedShops(t *testing.T, commit string) {
 		"audit", "--state", "verified.state", "--profile=example-audit", "--node", first.ClientAddress)
 
 	// The private book, its copy and its backup.
-	r.says(`{"registered": 0, "already_there": 5}`, "import", "stock.csv", "--mapping", "mapping.json", "--nature", "natural", "--currency", "USD", shop)
 	r.says(`{"value": "3100 USD"}`, "disclose", r.Names["sale"], "price.json", "--field", "price", shop)
 	r.custody("paper", "certificate", "R-1", "--html", "ring.html", shop)
 	r.contains(r.read("ring.html"), `src="data:image/`, "1 Example Street")
@@ -75,6 +74,7 @@ func releasedShops(t *testing.T, commit string) {
 	n.activateWhenReady(n.adoptRules(n.client, ledger.RulesVersion3))
 	n.amendAcrossVote()
 	n.voteForNewestRules()
+	r.says(`{"registered": 0, "already_there": 5}`, "import", "stock.csv", "--mapping", "mapping.json", "--nature", "natural", "--currency", "USD", shop)
 	r.custody("sell", "S-5", "--wait", "final", "--node", first.ClientAddress, shop)
 	r.says(`{"state": "final"}`, "register", "--carat", "3", "--nature", "natural", "--acquired", "produced", "--wait", "final", "--node", first.ClientAddress, shop)
 	for _, name := range []string{"link", "counter_link"} {

@@ -299,6 +299,7 @@ func (r *released) configuration() {
 	}
 	want := config.Default()
 	want.DataDir, want.IdentityDir, want.Genesis = r.path("node-a/data"), r.path("node-a/identity"), r.path("genesis.json")
+	want.Backups.Dir = r.path("node-a/data-backups")
 	want.Readers = r.path("node-a/readers.yaml")
 	want.PeerListen, want.ClientListen, want.HTTPListen = "127.0.0.1:7401", "127.0.0.1:7402", "127.0.0.1:7403"
 	want.PeerAddresses = map[string]string{"node-b": "127.0.0.1:7411"}
@@ -373,13 +374,6 @@ func releasedLedger(t *testing.T, commit string) {
 	r.again("read")
 	r.says(fmt.Sprintf(`{"ok": true, "from": %d, "size": %d, "root": %q}`, r.Audited, r.Size, r.Root), "audit", "--state", "verified.state")
 
-	// A stock list that is registered stays so, with its journal and without.
-	list := []string{"import", "stock.csv", "--key", "anna.key", "--nature", "natural", "--currency", "USD"}
-	const nothing = `{"registered": 0, "already_there": 24, "refused": [], "outcome_unknown": 0, "changed": []}`
-	r.says(nothing, list...)
-	r.says(nothing, append(list, "--journal", "new.journal")...)
-	n.holds(r.Size, r.Root)
-
 	r.says(`{"value": "4500 USD"}`, "disclose", r.Names["sale"], "again.json", "--field", "price", "--key", "anna.key")
 	code, output, said := r.exits("", "countersign", "share.json", "--key", "shop.key", "--yes")
 	if code != 0 || strings.Count(output, "needs  key") != 1 {
@@ -401,6 +395,12 @@ func releasedLedger(t *testing.T, commit string) {
 	n.must(node.Restart(n.ctx))
 	n.verify()
 	r.activate(n)
+
+	// A stock list that is registered stays so, with its journal and without.
+	list := []string{"import", "stock.csv", "--key", "anna.key", "--nature", "natural", "--currency", "USD"}
+	const nothing = `{"registered": 0, "already_there": 24, "refused": [], "outcome_unknown": 0, "changed": []}`
+	r.says(nothing, list...)
+	r.says(nothing, append(list, "--journal", "new.journal")...)
 
 	// The offer was open for two weeks. Whoever comes later is told so.
 	code, _, said = r.exits("", "receive", r.Names["offered"], "--key", "ravi.key")

@@ -200,7 +200,7 @@ func (s *Planner) WarnOfListed(p *Plan, lines ...*stock.Item) error {
 		}
 		if l.RawSummary() != nil && !slices.ContainsFunc(l.Concerns, isFlag) && !isScreenedOnReceipt {
 			if sentence := w.Summary(l.Summary); sentence != "" {
-				p.Warn(business.Warning{Code: stock.GoodsListed, Routine: !w.Flags(l.Summary), Message: l.Title() + ": " + sentence})
+				p.Warn(business.Warning{Code: stock.GoodsListed, Routine: !w.Flags(l.Summary.Summary), Message: l.Title() + ": " + sentence})
 			}
 		}
 		unmatched, err := s.stock.UnmatchedWarning(l.ID)

@@ -102,9 +102,9 @@ func (w Watch) Goods(goods *summary.Summary) string {
 		strings.ToUpper(r.Verdict.String()), w.title, strings.Join(r.Texts, "; "), r.Rule, strings.TrimSpace(r.Because))
 }
 
-// Flags reports whether the sentence of Summary says that goods are flagged, and not only undetermined.
-func (w Watch) Flags(s *Summary) bool {
-	r := w.screener.Stated(s.Summary, uint64(w.service.Now().UnixMilli()))
+// Flags reports whether the sentence of Goods says that goods are flagged, and not only undetermined.
+func (w Watch) Flags(goods *summary.Summary) bool {
+	r := w.screener.Stated(goods, uint64(w.service.Now().UnixMilli()))
 	return r != nil && r.Verdict == screen.Flagged
 }
 
@@ -113,20 +113,21 @@ func (w Watch) Mentions(s typedgoods.Stated) bool {
 	return w.screener.Mentions(slices.Collect(maps.Keys(s.Countries)), slices.Collect(maps.Keys(s.Names)))
 }
 
-// Registration is like Goods for goods that are yet to be registered.
-func (w Watch) Registration(goods *custodyv1.ItemRegister) (string, error) {
+// Registration is like Goods and Flags for goods that are yet to be registered.
+func (w Watch) Registration(goods *custodyv1.ItemRegister) (sentence string, isFlagged bool, err error) {
 	var stated typedgoods.Stated
 	if stated.Add(goods); !w.Mentions(stated) {
-		return "", nil
+		return "", false, nil
 	}
 	me := rules.Party{ID: w.service.Book.Party}
 	owner := &custodyv1.Holder{Who: &custodyv1.Holder_Party{Party: me.ID[:]}}
 	view := &custodyv1.ItemView{Registration: goods, Title: &custodyv1.Title{ManagingOwner: owner}}
 	item, err := w.service.records.GraphOfView(book.Copy{View: view}, me)
 	if err != nil {
-		return "", err
+		return "", false, err
 	}
-	return w.Goods(summary.Of(item)), nil
+	future := summary.Of(item)
+	return w.Goods(future), w.Flags(future), nil
 }
 
 // Summary is like Goods for an item's summary. It judges both countries of a stored correction.

@@ -141,12 +141,12 @@ func (s *Service) PlanRegistration(ctx context.Context, r Registration) (p *plan
 		if err != nil {
 			return nil, err
 		}
-		listed, err := watch.Registration(r.Goods)
+		listed, isFlagged, err := watch.Registration(r.Goods)
 		if err != nil {
 			return nil, err
 		}
 		if listed != "" {
-			p.Warn(business.Warning{Code: stock.GoodsListed, Message: p.Goods.Title() + ": " + listed})
+			p.Warn(business.Warning{Code: stock.GoodsListed, Routine: !isFlagged, Message: p.Goods.Title() + ": " + listed})
 		}
 		if err := s.arrivals.warnOfLookalikes(p, r); err != nil {
 			return nil, err

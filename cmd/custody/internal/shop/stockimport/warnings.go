@@ -34,7 +34,10 @@ func (s *Service) warnOfBadNews(i *Import, watch stock.Watch) error {
 	if !watch.Mentions(i.List.Stated) {
 		return nil
 	}
-	return i.warnOfNewRows(stock.GoodsListed, func(row *readout.Row) (string, error) { return watch.Registration(row.Register) })
+	return i.warnOfNewRows(stock.GoodsListed, func(row *readout.Row) (string, error) {
+		sentence, _, err := watch.Registration(row.Register)
+		return sentence, err
+	})
 }
 
 func (s *Service) warnOfLookalikes(i *Import) error {
