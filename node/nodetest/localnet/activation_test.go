@@ -183,7 +183,7 @@ func (n *network) amendAcrossVote() {
 func (r *released) verifyAgain() {
 	for _, result := range r.Results.Results {
 		if result.Kind == "file" && result.Arguments[0] == "verify" {
-			r.says(correctedOutput(result.Output, result.Arguments), result.Arguments...)
+			r.says(correctedOutput(result.Output, result.Arguments), r.withoutOldWording(result.Arguments)...)
 		}
 	}
 }

@@ -49,7 +49,7 @@ func (p *play) prepareCheats(ctx context.Context) []cheat {
 	grown := p.registers(ctx, seller, "bought-from-non-member", "mass=0.5ct count=50 material=diamond nature=lab-grown stage=polished")
 	mixed := p.mix(ctx, seller)
 	return []cheat{
-		{"the ring's diamond is sold once more, by the mine", miner, ledger.StalePrev,
+		{"the ring's diamond is sold once more, by the mine", miner, ledger.NotHolder,
 			[]string{"send", p.ring.stone, "--to", seller.Party().String(), "--mode", "sale"}},
 		{"12.05 ct on a certificate of 10 ct", miner, ledger.PaperSpent, certificate(rough, "9ct")},
 		{"laboratory-grown melee in a parcel of natural melee", seller, ledger.NatureMismatch,
