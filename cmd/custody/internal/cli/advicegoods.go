@@ -22,7 +22,7 @@ var goodsAdvice = advice{
 	shipping.NotADisclosure:         "; ask the sender for the file that 'custody disclose ITEM FILE --field description' writes",
 	shipping.WrongDisclosure:        "Nothing was signed. Ask the sender for the right file.",
 
-	shipping.MemoUnpriced:   "Give --price, or use 'custody shipment settle', which takes the memo's prices.",
+	shipping.MemoUnpriced:   "'custody send --mode memo-to-sale' takes a --price, and 'custody shipment settle' takes the prices that the memo has.",
 	retail.AllPiecesGo:      "Say how many pieces go, as in --part 1.",
 	registry.UnlikelyWeight: "Check the weight and its unit.",
 	workshop.LinesLost:      "To keep them, add --out line=${first:text}, and so on for each line.",

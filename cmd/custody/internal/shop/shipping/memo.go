@@ -186,6 +186,9 @@ func (s *Memos) settleAsHolder(ctx context.Context, p *ShipmentPlan, back, kept 
 			p.notes = append(p.notes, keepNotes(l.offer, false)...)
 		}
 	}
+	if err := s.warnOfKept(ctx, p, asked); err != nil {
+		return err
+	}
 	if err := s.acceptNext(ctx, p, bought); err != nil {
 		return err
 	}
@@ -196,6 +199,29 @@ func (s *Memos) settleAsHolder(ctx context.Context, p *ShipmentPlan, back, kept 
 		p.Text += " What you keep is yours once " + p.PartnerName + " has invoiced it."
 	}
 	return err
+}
+
+// warnOfKept adds what speaks against goods that the holder agrees to buy, although it signs nothing for them yet.
+func (s *Memos) warnOfKept(ctx context.Context, p *ShipmentPlan, kept []*ShipmentLine) error {
+	var items []ledger.ItemID
+	for _, l := range kept {
+		items = append(items, l.Received)
+	}
+	if len(items) == 0 {
+		return nil
+	}
+	lines, err := s.core.Planner.PlansFromCopy(ctx, items)
+	if err != nil {
+		return err
+	}
+	for _, line := range lines {
+		if err := s.core.Planner.WarnFromCopy(ctx, line); err != nil {
+			return err
+		}
+		p.Warnings = planning.WithWarnings(p.Warnings, line.Warnings)
+		p.Concerns = append(p.Concerns, line.Concerns...)
+	}
+	return nil
 }
 
 func (s *Memos) counted(lines []*ShipmentLine, what string, withTotal bool) string {
