@@ -46,7 +46,7 @@ func benchWithRing(t *testing.T, mounting string) (*bench, store) {
 
 var (
 	markup     = regexp.MustCompile(`(?s)<style.*?</style>|<script.*?</script>|<[^>]*>`)
-	falseMarks = regexp.MustCompile(`(?i).{0,80}\b(warning(: \w+| \d)|upgraded|restated|added|replaced|removed|taken out)\b.{0,80}`)
+	falseMarks = regexp.MustCompile(`(?i).{0,80}\b(warning(: \w+| \d)|upgraded|raise the value|restated|added|replaced|removed|taken out)\b.{0,80}`)
 )
 
 // wantUnmarked demands that the stock list, a certificate and a declaration have no warning or mark for an item.
