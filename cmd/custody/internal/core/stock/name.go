@@ -3,6 +3,7 @@ package stock
 import (
 	"cmp"
 	"iter"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -53,7 +54,10 @@ func (item *Item) withFigures(description string) string {
 	if item.Figures == nil {
 		return description
 	}
-	return description + "; corrected: " + item.figuresText()
+	if figures := "; corrected: " + item.figuresText(); !strings.HasSuffix(description, figures) { // an item may be refreshed
+		return description + figures
+	}
+	return description
 }
 
 // isDescribedBy reports whether a record has all the parts that the Description mentions.
