@@ -62,7 +62,17 @@ func (s *Planner) CheckGoods(ctx context.Context, p *Plan, others ...*stock.Item
 	}
 	err := s.stock.Refresh(ctx, lines...)
 	s.WarnOfConcerns(p, lines...)
+	if records.Blocked(p.item.View, p.Use()) != "" { // no consent would help, so the caller gets the ledger's refusal
+		for i := range p.Warnings {
+			p.Warnings[i].Routine = p.Warnings[i].Routine || isEnforced(p.Warnings[i].Concern)
+		}
+	}
 	return err
+}
+
+// isEnforced reports whether the ledger itself refuses events because of a concern, which may be nil.
+func isEnforced(c *summary.Concern) bool {
+	return c != nil && slices.Contains([]summary.Code{summary.Stolen, summary.Lost, summary.Held, summary.DisputeOpen}, c.Code)
 }
 
 // CheckTrade is CheckInputs for goods that change hands. It also warns of listed countries and names.
