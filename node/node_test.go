@@ -301,7 +301,7 @@ func TestWipedNodeIsRefusedAndRejoins(t *testing.T) {
 	must(t, os.RemoveAll(lost.config.DataDir))
 
 	if _, err := Start(lost.config, Options{}); !errors.Is(err, datadir.ErrNoData) ||
-		!regexp.MustCompile("custodyd rejoin.*custodyd restore").MatchString(err.Error()) {
+		!regexp.MustCompile("custodyd restore.*custodyd rejoin").MatchString(err.Error()) {
 		t.Errorf("run without a folder: %v", err)
 	}
 	must(t, os.Mkdir(lost.config.DataDir, 0o700))
