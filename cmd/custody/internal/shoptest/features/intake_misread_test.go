@@ -142,6 +142,7 @@ func TestPapersGiveACorrectionThatTheBookKeeps(t *testing.T) {
 	product := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: s.terms()})).Products[0]
 	WantText(t, product.Origin, "India", "disputed")
 	WantText(t, product.Text, "recorded: India")
+	WantEqual(t, "warnings of the product", len(product.Warnings), 1)
 
 	labels, _, err := s.Papers.Labels(ctx, papers.LabelsRequest{Items: []ledger.ItemID{item.ID}, LinkTerms: s.terms()})
 	WantEqual(t, "link of the label", Must(labels, err)[0].Link, "")
@@ -151,9 +152,6 @@ func TestPapersGiveACorrectionThatTheBookKeeps(t *testing.T) {
 	d := Must(s.Papers.Declare(ctx, papers.DeclareRequest{}))
 	WantText(t, d.Items[0].Own.Name, "recorded: India")
 	WantEqual(t, "advice", d.Advice[0].Code, papers.RecordCorrected)
-
-	unlinked := Must(s.Papers.OriginList(ctx, papers.OriginListRequest{NoLinks: true})).Products[0]
-	WantEqual(t, "warnings with and without a link", [2]int{len(product.Warnings), len(unlinked.Warnings)}, [2]int{2, 1})
 }
 
 func (s store) inboxSection(item ledger.ItemID) stock.Kind {

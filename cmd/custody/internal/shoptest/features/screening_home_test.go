@@ -40,7 +40,7 @@ func TestHomeRulesWarnOfTrades(t *testing.T) {
 		{stone, false},
 	} {
 		p := Must(seller.PlanGoods(c.goods))
-		WantEqual(t, "registering "+c.goods, warnsOfListed(p.Warnings), c.listed)
+		WantEqual(t, "registering "+c.goods, stopsAtListed(p.Warnings), c.listed)
 		item := seller.Do(p, nil)
 		sent := Must(seller.Fresh().Shipping.PlanShipment(t.Context(), shipping.ShipmentRequest{
 			Kind: shipping.SaleShipment, To: buyer.Book.Party, Lines: []shipping.LineRequest{{Item: item.Item}},
@@ -58,7 +58,7 @@ func TestHomeRulesWarnOfTrades(t *testing.T) {
 		WantEqual(t, "selling "+c.goods, stopsAtListed(sale.Warnings), c.listed)
 	}
 	Must(0, seller.Watchlists.SetRules(watchlist.Rules{Name: watchlist.NoRules}))
-	WantEqual(t, "turned off", warnsOfListed(Must(seller.PlanGoods(stone+" origin=RU")).Warnings), false)
+	WantEqual(t, "turned off", stopsAtListed(Must(seller.PlanGoods(stone+" origin=RU")).Warnings), false)
 }
 
 func TestHomeRulesWarnOfAList(t *testing.T) {

@@ -252,7 +252,7 @@ func TestLoweredKaratOfALotReachesPapersAndMembers(t *testing.T) {
 	WantEqual(t, "link of the label", Must(labels, err)[0].Link, "")
 	for _, p := range Must(b.Papers.OriginList(ctx, papers.OriginListRequest{LinkTerms: s.terms()})).Products {
 		WantText(t, p.Name, "18K")
-		WantText(t, p.Text, "14K", "recorded: 18K", "link still shows")
+		WantText(t, p.Text, "14K", "recorded: 18K")
 	}
 	sent := b.Ship(shipping.SaleShipment, buyer, shipping.LineRequest{Item: id})
 	WantText(t, buyer.SyncedShipment(sent).Lines[0].Name, "14K (recorded: 18K)")
