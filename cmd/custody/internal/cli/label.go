@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 
@@ -41,7 +40,10 @@ func (l *LabelFlags) Read(a *App) (label business.Label, err error) {
 		return label, err
 	}
 	picture, err := keyfile.ReadLimited(l.Photo, book.PictureBytesMax)
-	if err = cmp.Or(err, book.CheckPicture(picture)); err != nil {
+	if err == nil {
+		err = book.CheckPicture(picture)
+	}
+	if err != nil {
 		return label, fmt.Errorf("--photo: %w", err)
 	}
 	label.Picture = picture

@@ -37,7 +37,8 @@ func annotate(cmd *cobra.Command, key, value string) *cobra.Command {
 // ShowsIDs tells whether output has ids in full: in JSON, with --ids, and for a script that
 // names its key file and gives ids itself.
 func (a *App) ShowsIDs() bool {
-	return a.wantsIDs() || !a.Interactive() && a.Profile == nil && !a.typedName
+	isScriptWithIDs := !a.Interactive() && a.Profile == nil && !a.typedName
+	return a.wantsIDs() || isScriptWithIDs
 }
 
 func (a *App) wantsIDs() bool { return a.IDs || a.Output == "json" || a.keepsIDs }

@@ -82,7 +82,8 @@ func (s *Service) Health(ctx context.Context) Health {
 	nodes := checkNodes(cluster, cmp.Or(compareClocks(status, s.Account.Now()), loginProblem(err)))
 	checks := slices.Concat([]HealthCheck{nodes, checkFinality(cluster)}, operationChecks(operations, err), checkWitnesses(status))
 	trade := cluster.TradeText(cmp.Or(own, &health.Node{}).Association)
-	if own != nil && own.State != health.Serving && cluster.Finality == health.FinalityWorks && !own.HeardByPeers {
+	isOwnNodeOut := own != nil && own.State != health.Serving && !own.HeardByPeers
+	if isOwnNodeOut && cluster.Finality == health.FinalityWorks {
 		trade += " " + withoutOwnNode
 	}
 	return Health{Trade: trade, ToCall: cluster.ToCall, Nodes: cluster.Nodes, Checks: checks, Finality: cluster.Finality}
