@@ -15,7 +15,9 @@ if ! git cat-file -e $release 2>/dev/null; then
 	exit
 fi
 # Only nodes use peer.proto, so it may lose a call that they no longer make. The tests of mixed builds check that.
-rules='{"version": "v1", "breaking": {"use": ["FILE"], "ignore_only": {"RPC_NO_DELETE": ["custody/v1/peer.proto"]}}}'
+# The release had no options for Java and C#. Drop "except" once the release that is named above has them.
+rules='{"version": "v1", "breaking": {"use": ["FILE"], "ignore_only": {"RPC_NO_DELETE": ["custody/v1/peer.proto"]},
+	"except": ["FILE_SAME_CSHARP_NAMESPACE", "FILE_SAME_JAVA_MULTIPLE_FILES", "FILE_SAME_JAVA_OUTER_CLASSNAME", "FILE_SAME_JAVA_PACKAGE"]}}'
 git archive $release:proto | "${buf[@]}" breaking proto --config "$rules" --against '-#format=tar'
 
 work=$(mktemp -d)

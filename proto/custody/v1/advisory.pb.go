@@ -1229,7 +1229,9 @@ const file_custody_v1_advisory_proto_rawDesc = "" +
 	"\x17AdvisoryFollowerService\x12_\n" +
 	"\x10GatherAdvisories\x12#.custody.v1.GatherAdvisoriesRequest\x1a$.custody.v1.GatherAdvisoriesResponse0\x012n\n" +
 	"\x13AdvisoryPeerService\x12W\n" +
-	"\x0eSignAdvisories\x12!.custody.v1.SignAdvisoriesRequest\x1a\".custody.v1.SignAdvisoriesResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\x0eSignAdvisories\x12!.custody.v1.SignAdvisoriesRequest\x1a\".custody.v1.SignAdvisoriesResponseB}\n" +
+	"\x1aio.github.custodyledger.v1B\rAdvisoryProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_advisory_proto_rawDescOnce sync.Once

@@ -1168,7 +1168,10 @@ const file_custody_v1_audit_proto_rawDesc = "" +
 	"\x11GetInclusionProof\x12$.custody.v1.GetInclusionProofRequest\x1a%.custody.v1.GetInclusionProofResponse\x12f\n" +
 	"\x13GetConsistencyProof\x12&.custody.v1.GetConsistencyProofRequest\x1a'.custody.v1.GetConsistencyProofResponse\x12K\n" +
 	"\n" +
-	"ReportLoss\x12\x1d.custody.v1.ReportLossRequest\x1a\x1e.custody.v1.ReportLossResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"ReportLoss\x12\x1d.custody.v1.ReportLossRequest\x1a\x1e.custody.v1.ReportLossResponseBz\n" +
+	"\x1aio.github.custodyledger.v1B\n" +
+	"AuditProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_audit_proto_rawDescOnce sync.Once

@@ -8893,7 +8893,10 @@ const file_custody_v1_event_proto_rawDesc = "" +
 	"\x17RECALL_GROUND_TREATMENT\x10\x03\x12\x19\n" +
 	"\x15RECALL_GROUND_FORGERY\x10\x04\x12\x1b\n" +
 	"\x17RECALL_GROUND_SANCTIONS\x10\x05\x12\x17\n" +
-	"\x13RECALL_GROUND_THEFT\x10\x06BCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\x13RECALL_GROUND_THEFT\x10\x06Bz\n" +
+	"\x1aio.github.custodyledger.v1B\n" +
+	"EventProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_event_proto_rawDescOnce sync.Once

@@ -308,7 +308,9 @@ const file_custody_v1_follower_proto_rawDesc = "" +
 	"statements2\xa5\x01\n" +
 	"\x0fFollowerService\x12<\n" +
 	"\x05Fetch\x12\x18.custody.v1.FetchRequest\x1a\x19.custody.v1.FetchResponse\x12T\n" +
-	"\rGetStatements\x12 .custody.v1.GetStatementsRequest\x1a!.custody.v1.GetStatementsResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\rGetStatements\x12 .custody.v1.GetStatementsRequest\x1a!.custody.v1.GetStatementsResponseB}\n" +
+	"\x1aio.github.custodyledger.v1B\rFollowerProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_follower_proto_rawDescOnce sync.Once

@@ -715,7 +715,9 @@ const file_custody_v1_governance_proto_rawDesc = "" +
 	"\x10SubmitResolution\x12#.custody.v1.SubmitResolutionRequest\x1a$.custody.v1.SubmitResolutionResponse2\x9c\x01\n" +
 	"\x15PeerGovernanceService\x12<\n" +
 	"\x05Greet\x12\x18.custody.v1.GreetRequest\x1a\x19.custody.v1.GreetResponse\x12E\n" +
-	"\bActivate\x12\x1b.custody.v1.ActivateRequest\x1a\x1c.custody.v1.ActivateResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\bActivate\x12\x1b.custody.v1.ActivateRequest\x1a\x1c.custody.v1.ActivateResponseB\x7f\n" +
+	"\x1aio.github.custodyledger.v1B\x0fGovernanceProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_governance_proto_rawDescOnce sync.Once

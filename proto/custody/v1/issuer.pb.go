@@ -199,7 +199,9 @@ const file_custody_v1_issuer_proto_rawDesc = "" +
 	"\bdocument\x18\x02 \x01(\v2\x12.custody.v1.AttestR\bdocument2\\\n" +
 	"\rIssuerService\x12K\n" +
 	"\n" +
-	"ListCopies\x12\x1d.custody.v1.ListCopiesRequest\x1a\x1e.custody.v1.ListCopiesResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"ListCopies\x12\x1d.custody.v1.ListCopiesRequest\x1a\x1e.custody.v1.ListCopiesResponseB{\n" +
+	"\x1aio.github.custodyledger.v1B\vIssuerProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_issuer_proto_rawDescOnce sync.Once

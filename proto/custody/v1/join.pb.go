@@ -984,7 +984,9 @@ const file_custody_v1_join_proto_rawDesc = "" +
 	"\rUseInvitation\x12 .custody.v1.UseInvitationRequest\x1a!.custody.v1.UseInvitationResponse\x12?\n" +
 	"\x06Invite\x12\x19.custody.v1.InviteRequest\x1a\x1a.custody.v1.InviteResponse\x12Z\n" +
 	"\x0fListInvitations\x12\".custody.v1.ListInvitationsRequest\x1a#.custody.v1.ListInvitationsResponse\x12]\n" +
-	"\x10SettleInvitation\x12#.custody.v1.SettleInvitationRequest\x1a$.custody.v1.SettleInvitationResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\x10SettleInvitation\x12#.custody.v1.SettleInvitationRequest\x1a$.custody.v1.SettleInvitationResponseBy\n" +
+	"\x1aio.github.custodyledger.v1B\tJoinProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_join_proto_rawDescOnce sync.Once

@@ -5349,7 +5349,9 @@ const file_custody_v1_ledger_proto_rawDesc = "" +
 	"\n" +
 	"GetAbsence\x12\x1d.custody.v1.GetAbsenceRequest\x1a\x1e.custody.v1.GetAbsenceResponse\x12>\n" +
 	"\x05Watch\x12\x18.custody.v1.WatchRequest\x1a\x19.custody.v1.WatchResponse0\x01\x12H\n" +
-	"\tGetStatus\x12\x1c.custody.v1.GetStatusRequest\x1a\x1d.custody.v1.GetStatusResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\tGetStatus\x12\x1c.custody.v1.GetStatusRequest\x1a\x1d.custody.v1.GetStatusResponseB{\n" +
+	"\x1aio.github.custodyledger.v1B\vLedgerProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_ledger_proto_rawDescOnce sync.Once

@@ -1830,7 +1830,9 @@ const file_custody_v1_mail_proto_rawDesc = "" +
 	"\n" +
 	"ListDrafts\x12\x1d.custody.v1.ListDraftsRequest\x1a\x1e.custody.v1.ListDraftsResponse\x12]\n" +
 	"\x10GetNoticeAddress\x12#.custody.v1.GetNoticeAddressRequest\x1a$.custody.v1.GetNoticeAddressResponse\x12]\n" +
-	"\x10SetNoticeAddress\x12#.custody.v1.SetNoticeAddressRequest\x1a$.custody.v1.SetNoticeAddressResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\x10SetNoticeAddress\x12#.custody.v1.SetNoticeAddressRequest\x1a$.custody.v1.SetNoticeAddressResponseBy\n" +
+	"\x1aio.github.custodyledger.v1B\tMailProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_mail_proto_rawDescOnce sync.Once

@@ -1207,7 +1207,9 @@ const file_custody_v1_members_proto_rawDesc = "" +
 	"\x1dSUCCESSION_GROUND_UNSPECIFIED\x10\x00\x12\x1c\n" +
 	"\x18SUCCESSION_GROUND_MERGER\x10\x01\x12 \n" +
 	"\x1cSUCCESSION_GROUND_BANKRUPTCY\x10\x02\x12\x1b\n" +
-	"\x17SUCCESSION_GROUND_DEATH\x10\x03BCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\x17SUCCESSION_GROUND_DEATH\x10\x03B|\n" +
+	"\x1aio.github.custodyledger.v1B\fMembersProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_members_proto_rawDescOnce sync.Once

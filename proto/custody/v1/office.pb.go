@@ -491,7 +491,9 @@ const file_custody_v1_office_proto_rawDesc = "" +
 	"\x15CASE_KIND_LOT_FINDING\x10\x062\xa9\x01\n" +
 	"\rOfficeService\x12N\n" +
 	"\vListParties\x12\x1e.custody.v1.ListPartiesRequest\x1a\x1f.custody.v1.ListPartiesResponse\x12H\n" +
-	"\tListCases\x12\x1c.custody.v1.ListCasesRequest\x1a\x1d.custody.v1.ListCasesResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\tListCases\x12\x1c.custody.v1.ListCasesRequest\x1a\x1d.custody.v1.ListCasesResponseB{\n" +
+	"\x1aio.github.custodyledger.v1B\vOfficeProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_office_proto_rawDescOnce sync.Once

@@ -1242,7 +1242,9 @@ const file_custody_v1_operations_proto_rawDesc = "" +
 	"\n" +
 	"NameMember\x12\x1d.custody.v1.NameMemberRequest\x1a\x1e.custody.v1.NameMemberResponse2^\n" +
 	"\fStartService\x12N\n" +
-	"\vStopWaiting\x12\x1e.custody.v1.StopWaitingRequest\x1a\x1f.custody.v1.StopWaitingResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\vStopWaiting\x12\x1e.custody.v1.StopWaitingRequest\x1a\x1f.custody.v1.StopWaitingResponseB\x7f\n" +
+	"\x1aio.github.custodyledger.v1B\x0fOperationsProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_operations_proto_rawDescOnce sync.Once

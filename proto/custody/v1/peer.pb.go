@@ -1839,7 +1839,9 @@ const file_custody_v1_peer_proto_rawDesc = "" +
 	"\tProposals\x12\x1c.custody.v1.ProposalsRequest\x1a\x1d.custody.v1.ProposalsResponse\x12?\n" +
 	"\x06States\x12\x19.custody.v1.StatesRequest\x1a\x1a.custody.v1.StatesResponse\x12H\n" +
 	"\tAddresses\x12\x1c.custody.v1.AddressesRequest\x1a\x1d.custody.v1.AddressesResponse\x12?\n" +
-	"\x06Rejoin\x12\x19.custody.v1.RejoinRequest\x1a\x1a.custody.v1.RejoinResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\x06Rejoin\x12\x19.custody.v1.RejoinRequest\x1a\x1a.custody.v1.RejoinResponseBy\n" +
+	"\x1aio.github.custodyledger.v1B\tPeerProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_peer_proto_rawDescOnce sync.Once

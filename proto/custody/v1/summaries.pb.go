@@ -1039,7 +1039,9 @@ const file_custody_v1_summaries_proto_rawDesc = "" +
 	"\x11GatherEndorsement\x12$.custody.v1.GatherEndorsementRequest\x1a%.custody.v1.GatherEndorsementResponse2\xc6\x01\n" +
 	"\x12SummaryPeerService\x12T\n" +
 	"\rSignSummaries\x12 .custody.v1.SignSummariesRequest\x1a!.custody.v1.SignSummariesResponse\x12Z\n" +
-	"\x0fSignEndorsement\x12\".custody.v1.SignEndorsementRequest\x1a#.custody.v1.SignEndorsementResponseBCZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1b\x06proto3"
+	"\x0fSignEndorsement\x12\".custody.v1.SignEndorsementRequest\x1a#.custody.v1.SignEndorsementResponseB~\n" +
+	"\x1aio.github.custodyledger.v1B\x0eSummariesProtoP\x01ZAgithub.com/custodyledger/custodyledger/proto/custody/v1;custodyv1\xaa\x02\n" +
+	"Custody.V1b\x06proto3"
 
 var (
 	file_custody_v1_summaries_proto_rawDescOnce sync.Once

@@ -3016,7 +3016,8 @@ const file_custody_summary_v1_summary_proto_rawDesc = "" +
 	"\x10RANK_UNSPECIFIED\x10\x00\x12\r\n" +
 	"\tRANK_NOTE\x10\x01\x12\x10\n" +
 	"\fRANK_WARNING\x10\x02\x12\r\n" +
-	"\tRANK_STOP\x10\x03BKZIgithub.com/custodyledger/custodyledger/proto/custody/summary/v1;summaryv1b\x06proto3"
+	"\tRANK_STOP\x10\x03B\x94\x01\n" +
+	"\"io.github.custodyledger.summary.v1B\fSummaryProtoP\x01ZIgithub.com/custodyledger/custodyledger/proto/custody/summary/v1;summaryv1\xaa\x02\x12Custody.Summary.V1b\x06proto3"
 
 var (
 	file_custody_summary_v1_summary_proto_rawDescOnce sync.Once
