@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"mime/multipart"
 	"net/http"
+	"net/url"
 	"regexp"
 	"strings"
 	"testing"
@@ -60,6 +61,10 @@ func TestRestockByPageAndCommand(t *testing.T) {
 	job, _ = d.post("do/sell", "pieces=2&"+regexp.MustCompile(`item=[\w-]+`).FindString(stock)+"&request-id="+rand.Text())
 	wantText(t, d.replies(job, "choice=yes"), "C-1.2", "C-1.3")
 	wantText(t, d.types("paper", "certificate", "C-1.2"), "Canada or Peru")
+	_, row := pageGet(d.Address + "shipping-line?code=C-1")
+	line := url.QueryEscape(hiddenInput.FindStringSubmatch(row)[2])
+	job, _ = d.post("do/ship", "kind=sale&to=Example+Shop&membership=not-a-member&price=90+USD&line="+line+"&request-id="+rand.Text())
+	wantText(t, d.replies(job), "scan the tag of the piece that you mean")
 
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/dialog"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/request"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/shipping"
@@ -94,6 +95,7 @@ type shippingRow struct {
 	Part, Rate string
 	Divisible  bool
 	Problem    string // with what was typed
+	ByNumber   bool   // a stock number has named the item, so another delivery may be meant
 
 	request shipping.LineRequest
 }
@@ -101,6 +103,17 @@ type shippingRow struct {
 func newShippingRow(l *stock.Item) shippingRow {
 	m := l.Goods
 	return shippingRow{Item: l, Rate: l.Price.String(), Divisible: m.GetCount() > 1 || m.GetForm() == custodyv1.Form_FORM_BULK}
+}
+
+// byNumberMark follows the id of a line that a stock number has named.
+const byNumberMark = " by number"
+
+// Line is the value of the form's field for the row.
+func (row shippingRow) Line() string {
+	if row.ByNumber {
+		return row.ID.String() + byNumberMark
+	}
+	return row.ID.String()
 }
 
 // sendShippingLine answers a scan with a row for the form, or with a plain sentence that says why there is none.
@@ -114,12 +127,17 @@ func (v *visit) sendShippingLine() error {
 		http.Error(v.W, look.Plain(site.Sentence(err.Error())), http.StatusUnprocessableEntity)
 		return nil
 	}
-	return look.Render(v.W, templates(v.Shop.Locale()), "shipping-row", newShippingRow(l))
+	row := newShippingRow(l)
+	row.ByNumber = book.IsNumberOf(l.Stock, stock.NumberIn(v.R.FormValue("code")))
+	return look.Render(v.W, templates(v.Shop.Locale()), "shipping-row", row)
 }
 
 // read parses what was typed. An amount per carat without a currency takes the given one.
 func (row *shippingRow) read(kind shipping.ShipmentKind, currency string, locale format.Locale) (err error) {
 	row.request.Item = row.ID
+	if row.ByNumber {
+		row.request.Typed = row.Stock
+	}
 	if row.Part != "" {
 		if row.request.Part, err = typedgoods.PortionOrCount(row.Part); err != nil {
 			return fmt.Errorf("the part: %w", err)
@@ -164,11 +182,13 @@ func completeShipping(v *visit, f *filled) error {
 	}
 	parts, prices := f.Lines("part"), f.Lines("price")
 	for i, text := range f.Lines("line") {
-		l, err := v.line(text)
+		id, isByNumber := strings.CutSuffix(text, byNumberMark)
+		l, err := v.line(id)
 		if err != nil {
 			return err
 		}
 		row := newShippingRow(l)
+		row.ByNumber = isByNumber
 		if i < len(parts) {
 			row.Part = parts[i]
 		}
