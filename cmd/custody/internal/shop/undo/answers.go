@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/planning"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/records"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/stock"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/unrecorded"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin"
@@ -306,7 +307,10 @@ func endedWarnings(step book.Step) (clauses []string) {
 func warningsIn(kind book.Kind, value string) (clauses []string) {
 	var answers []book.ContraryAnswer
 	var st book.SupplierStatement
+	var word stock.SupplierWord
 	switch {
+	case kind == book.SupplierWord.Kind() && json.Unmarshal([]byte(value), &word) == nil:
+		return word.Details
 	case kind == book.ContraryAnswers.Kind() && json.Unmarshal([]byte(value), &answers) == nil:
 	case kind != book.SupplierStatements.Kind() || json.Unmarshal([]byte(value), &st) != nil:
 	case st.Mentioned.Name != "":
