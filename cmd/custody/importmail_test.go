@@ -154,8 +154,10 @@ func TestImportTakesEveryAnswerInAFile(t *testing.T) {
 	// An answer that cannot be read is named, and holds up no other.
 	computer.write("cut.mbox", mailboxOf(first, mailWith(1, third), second[:len(second)-2000]))
 	computer.fails(transfer.NotAllImported, "import", "cut.mbox")
+	shop.wantGaps("B-1", "C-1") // nobody has read the text of the e-mail with the workbook
+	computer.fails(transfer.NotAllImported, "import", "cut.mbox", "--accept=unread-text")
 	shop.wantGaps("B-1")
-	computer.run("import", "forwarded.eml")
+	computer.run("import", "forwarded.eml", "--accept=unread-text")
 	shop.wantGaps()
 }
 
@@ -169,13 +171,13 @@ func TestAPITakesEveryAnswerInAFile(t *testing.T) {
 		mailWith(2, filledIn(castings, "Ghana"), filledIn(findings, "Canada"), []byte("%PDF made up")),
 		castings.Content[bytes.Index(castings.Content, []byte("MIME-Version")):], // the request itself
 	)
-	request := object{"file": api.Attachment{Name: "inbox.mbox", Content: mailbox}}
+	request := object{"file": api.Attachment{Name: "inbox.mbox", Content: mailbox}, "accept": []fault.Code{origin.UnreadText}}
 	if p := shop.refuses(api.NotAccepted, shop.token, "/answers", request); p.Others == nil || p.Others.Recorded != 2 {
 		t.Errorf("beside the contradicting answer: %+v", p.Others)
 	}
 	shop.wantGaps()
 
-	request["accept"] = []fault.Code{origin.ContraryFinding}
+	request["accept"] = []fault.Code{origin.UnreadText, origin.ContraryFinding}
 	r := ask[api.AnswerResult](shop, "/answers", request)
 	leftOut := slices.DeleteFunc(r.Warnings, func(w api.Warning) bool { return w.Code != string(transfer.NotImported) })
 	if r.Recorded != 1 || len(leftOut) != 1 || !strings.Contains(leftOut[0].Text, "file-3") {
@@ -202,7 +204,7 @@ func TestWorkbooksOfOneSupplierAddUp(t *testing.T) {
 		Unchanged int `json:"already_recorded"`
 		Open      int `json:"still_open"`
 	}
-	if err := json.Unmarshal(sure(shop.command("import", "both.eml", "-o", "json").Output()), &result); err != nil {
+	if err := json.Unmarshal(sure(shop.command("import", "both.eml", "--accept=unread-text", "-o", "json").Output()), &result); err != nil {
 		t.Fatal(err)
 	}
 	if result.Supplier != "Example Castings" || result.Recorded != 1 || result.Unchanged == 0 || result.Open != 0 {

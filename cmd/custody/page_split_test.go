@@ -18,7 +18,7 @@ func TestPageKeepsSupplierOfSplitGoods(t *testing.T) {
 	shop.types("register", "--stock=C-1", "--is=form=piece count=3 mass=9g", "--bill=silver 925 form=part count=3 mass=9g", "--acquired=stock-before-joining")
 	shop.types("bought", "C-1", "--supplier=Example Chains")
 	for _, country := range []string{"Canada", "Russia"} {
-		shop.types("answer", "Example Chains", "C-1", "--countries", country, "--file=letter.txt")
+		shop.types("answer", "Example Chains", "C-1", "--countries", country, "--file=letter.txt", "--accept=contrary-finding")
 	}
 	shop.types("sell", "C-1", "--part=1")
 	shop.types("register", "--stock=D-1", "--carat=1.5", "--nature=natural", "--origin=RU", "--acquired=produced", "--accept=goods-listed")

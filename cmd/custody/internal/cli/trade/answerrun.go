@@ -17,6 +17,8 @@ import (
 // rowsShown limits the errors and remarks that are printed without --rows.
 const rowsShown = 10
 
+const keptBadNewsText = "Your book keeps what this answer says against the goods, and your papers give it. 'custody undo' takes that back."
+
 // answerRun shows, confirms and records a supplier's answer, however it came.
 type answerRun struct {
 	check, yes, skipErrors, rows bool
@@ -65,14 +67,8 @@ func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*origin.Answe
 		r.writePlan(a.Out)
 		r.shown = true
 	}
-	if a.Interactive() && !run.yes && len(answer.Changes) > 0 {
-		question := fmt.Sprintf("Countries, producers and refiners stay on the ledger for good. Record %s?", telling.Count(len(answer.Changes), "origin"))
-		if answer.AsFindings {
-			question = fmt.Sprintf("%s File %s?", origin.FindingNote, telling.Count(len(answer.Changes), "finding"))
-		}
-		if err := a.Confirm(question); err != nil {
-			return err
-		}
+	if err := run.consent(a, s, answer); err != nil {
+		return err
 	}
 	if err := s.Supplier.CommitAnswer(a.Context(), answer, run.skipErrors); err != nil {
 		if answer.Recorded > 0 {
@@ -99,6 +95,33 @@ func (run answerRun) perform(a *cli.App, plan func(*shop.Service) (*origin.Answe
 		}
 	}
 	writeDue(a.Context(), a.Out, s)
+	return nil
+}
+
+// consent returns nil if a person or the script's flags accept the answer. A script's refusal loses no bad news.
+func (run answerRun) consent(a *cli.App, s *shop.Service, answer *origin.Answer) error {
+	if !a.Interactive() || run.yes {
+		refusal := a.CheckUnasked(answer.Doubts(), run.yes)
+		if refusal == nil {
+			return nil
+		}
+		if err := s.Supplier.KeepRefused(a.Context(), answer); err != nil {
+			return err
+		}
+		if answer.KeptBadNews && a.Output == "text" {
+			fmt.Fprintln(a.Out, keptBadNewsText)
+		}
+		return refusal
+	}
+	switch {
+	case answer.AsFindings && len(answer.Changes) > 0:
+		return a.Confirm(fmt.Sprintf("%s File %s?", origin.FindingNote, telling.Count(len(answer.Changes), "finding")))
+	case len(answer.Changes) > 0:
+		return a.Confirm(fmt.Sprintf("Countries, producers and refiners stay on the ledger for good. Record %s?",
+			telling.Count(len(answer.Changes), "origin")))
+	case len(answer.Unread) > 0:
+		return a.Confirm("Keep the answer?")
+	}
 	return nil
 }
 
@@ -135,7 +158,7 @@ func (r *answerResult) Text(w io.Writer) {
 	if !r.Checked {
 		fmt.Fprintln(w, r.Outcome())
 	} else if r.KeptBadNews {
-		fmt.Fprintln(w, "Your book keeps what this answer says against the goods, and your papers give it. 'custody undo' takes that back.")
+		fmt.Fprintln(w, keptBadNewsText)
 	} else if len(r.Errors) == 0 {
 		fmt.Fprintln(w, "This was a check: nothing was signed.")
 	}
@@ -145,9 +168,6 @@ func (r *answerResult) writePlan(w io.Writer) {
 	fmt.Fprintf(w, "Answer of %s: %s\n", r.Supplier, r.Counts())
 	for _, g := range r.ChangeGroups() {
 		fmt.Fprintf(w, "  %s\n", g)
-	}
-	if doubt := r.CuttingDoubt(); doubt != "" {
-		fmt.Fprintln(w, doubt, "Ask the supplier which it means.")
 	}
 	if reach := r.Reach(); reach != "" {
 		fmt.Fprintln(w, reach)
@@ -163,8 +183,8 @@ func (r *answerResult) writePlan(w io.Writer) {
 	for _, standing := range r.Standing {
 		fmt.Fprintf(w, "For later deliveries, %s\n", standing)
 	}
-	for _, g := range r.WarningGroups() {
-		fmt.Fprintf(w, "Warning for %s.\n", g)
+	for _, doubt := range r.Doubts() {
+		fmt.Fprintln(w, doubt.Message)
 	}
 	for _, g := range r.WithheldGroups() {
 		fmt.Fprintf(w, "%s: %s.\n  %s\n", g.Verdict(), g, r.advice(g))

@@ -41,6 +41,9 @@ const (
 	SaysMore     fault.Code = "says-more"     // than the ledger can record
 )
 
+// CuttingCountry is the code of the warning that a mining country may be where the diamonds were cut.
+const CuttingCountry fault.Code = "cutting-country"
+
 const notComparedText = "the latest documents on these goods could not be read"
 
 var errStockChanged = fault.New(business.StockChanged, "",
@@ -57,6 +60,8 @@ type Answer struct {
 	Errors   []RowError       `json:"errors"`
 	Remarks  []string         `json:"remarks"`
 	Standing []StandingAnswer `json:"standing_answers"`
+	// Unread quotes or names the free text of a returned request, which a person must read before it is recorded.
+	Unread []string `json:"unread,omitempty"`
 	// Cutting has the countries that the changes give for the mining of diamonds, and where far more are cut than mined.
 	Cutting []string `json:"cutting_countries,omitempty"`
 
@@ -433,7 +438,10 @@ func (s *Suppliers) commit(ctx context.Context, action *book.Action, a *Answer, 
 		return err
 	}
 	if len(a.Changes) > 0 {
-		if err := cmp.Or(s.core.CheckTradeRules(ctx), s.core.CheckKey(ledger.ScopeAttest)); err != nil {
+		if err := s.core.CheckTradeRules(ctx); err != nil {
+			return err
+		}
+		if err := s.core.CheckKey(ledger.ScopeAttest); err != nil {
 			return err
 		}
 	}

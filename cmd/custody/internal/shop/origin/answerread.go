@@ -115,8 +115,12 @@ func (s *Suppliers) PlanReturned(ctx context.Context, r *Returned) (*Answer, err
 	if err != nil {
 		return nil, err
 	}
-	rows, notes := a.ownNames.gatherRemarks(r.Table, materials, former.With(supplier))
+	rows, notes := a.readFreeText(r.Table, materials, former.With(supplier))
 	if len(rows)+len(notes) == 0 {
+		if len(a.Unread) > 0 {
+			return nil, fault.New(EmptyAnswer, "", "%w. Read its free text yourself, and type in what that says about origins: %s",
+				errEmpty, strings.Join(a.Unread, "; "))
+		}
 		return nil, errEmpty
 	}
 	var unfit []inquiry.Answered
@@ -286,12 +290,9 @@ func (r *answerReader) read(row inquiry.Answered, asked storedRow) error {
 		return fmt.Errorf("%s: %s, %.300q. %s", what, mentions[0], row.Remarks, remarkAdvice)
 	}
 	if !row.HasReply() { // the remark may be an exception to the invoice's answer
-		r.Remarks = append(r.Remarks, fmt.Sprintf("%s, which stays open: %.300s", what, row.Remarks))
+		r.Remarks = append(r.Remarks, what+": it stays open, because its row has only a remark")
 		r.replies[ref] = cmp.Or(r.replies[ref], &rowReply{bad: true})
 		return nil
-	}
-	if row.Remarks != "" {
-		r.Remarks = append(r.Remarks, fmt.Sprintf("%s: %.300s", what, row.Remarks))
 	}
 	r.salvage(row, asked.Material) // a later row may contradict this one
 	if before := r.replies[ref]; before != nil {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -86,6 +87,20 @@ func (a *Answer) WarningGroups() []AnswerGroup {
 	return groups.list
 }
 
+// Doubts returns what a person or a script must accept before CommitAnswer. After a refusal, call KeepRefused.
+func (a *Answer) Doubts() (all []business.Warning) {
+	if doubt := a.CuttingDoubt(); doubt != "" {
+		all = append(all, business.Warning{Code: CuttingCountry, Message: doubt + " Ask the supplier which it means."})
+	}
+	for _, g := range a.WarningGroups() {
+		all = append(all, business.Warning{Code: g.Code, Message: "Warning for " + g.String() + "."})
+	}
+	for _, unread := range a.Unread {
+		all = append(all, unreadWarning(unread))
+	}
+	return all
+}
+
 // NatureUnknown reports whether the record leaves open what the group's stones are.
 func (g AnswerGroup) NatureUnknown() bool { return g.Materials[0].nature == 0 }
 
@@ -109,6 +124,7 @@ func Sum(answers []*Answer) *Answer {
 		sum.Errors = append(sum.Errors, a.Errors...)
 		sum.Remarks = append(sum.Remarks, a.Remarks...)
 		sum.Standing = append(sum.Standing, a.Standing...)
+		sum.Unread = append(sum.Unread, a.Unread...)
 		sum.Cutting = append(sum.Cutting, a.Cutting...)
 		sum.GoneItems = append(sum.GoneItems, a.GoneItems...)
 		sum.Unchanged += a.Unchanged

@@ -215,11 +215,7 @@ func requestRows(gaps []askedGap) (rows []inquiry.Row, stored []storedRow) {
 		if count < 0 {
 			count = len(gaps)
 		}
-		goods := inquiry.WholeInvoice + ": all " + first.Name
-		if first.Invoice == "" {
-			goods = "Goods without an invoice number: all " + first.Name
-		}
-		rows = append(rows, inquiry.Row{Invoice: first.Invoice, Goods: goods, Material: first.Name, Quantity: telling.Count(count, "row")})
+		rows = append(rows, inquiry.Row{Invoice: first.Invoice, Goods: first.invoiceGoods(), Material: first.Name, Quantity: telling.Count(count, "row")})
 		stored = append(stored, storedRow{Material: first.Name, Invoice: first.Invoice})
 		for _, m := range gaps[:count] {
 			rows = append(rows, inquiry.Row{
@@ -231,6 +227,14 @@ func requestRows(gaps []askedGap) (rows []inquiry.Row, stored []storedRow) {
 		gaps = gaps[count:]
 	}
 	return rows, stored
+}
+
+// invoiceGoods describes the row of a request that stands for this material on the whole invoice.
+func (m *Material) invoiceGoods() string {
+	if m.Invoice == "" {
+		return "Goods without an invoice number: all " + m.Name
+	}
+	return inquiry.WholeInvoice + ": all " + m.Name
 }
 
 // askedGoods describes the material's item in a request. It marks stones that were bought loose, so that the supplier

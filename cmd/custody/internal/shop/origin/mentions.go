@@ -59,41 +59,6 @@ func (n *OwnNames) mentionsIn(row inquiry.Answered, read inquiry.Origin) (all []
 	return all
 }
 
-// gatherRemarks returns the rows that say something, and the notes that name a listed country or firm. Any cell of a row
-// that names one outside the columns of origin joins the row's remarks. What the business has written itself is left
-// out: the supplier's names in the title, and the names and numbers of its goods.
-func (n *OwnNames) gatherRemarks(t inquiry.Table, materials []*Material, supplierNames []string) ([]inquiry.Answered, []inquiry.Note) {
-	isOwn := map[string]bool{}
-	for _, m := range materials {
-		for _, text := range []string{m.goods, inquiry.LooseGoods(m.goods), m.Name, m.Quantity, m.Stock, m.SupplierStock, m.Invoice} {
-			isOwn[parse.Key(text)] = true
-		}
-	}
-	isNews := func(text string) bool { return !isOwn[parse.Key(text)] && n.listedInText(text) != nil }
-	t.Rows = slices.Clone(t.Rows)
-	for i, row := range t.Rows {
-		cells := []string{row.Invoice, row.Date, row.SupplierStock, row.Stock, row.Goods, row.Material, row.Quantity, row.RefinerID, row.Standing}
-		for _, name := range []string{row.Producer, row.Refiner} {
-			if name != "" && n.match(name).Listed == "" { // as in "a Russian refinery"
-				cells = append(cells, name)
-			}
-		}
-		for _, cell := range append(cells, row.Beside) {
-			if isNews(cell) {
-				t.Rows[i].Remarks = words.Join("; ", t.Rows[i].Remarks, cell)
-			}
-		}
-	}
-	notes := slices.Clone(t.Notes)
-	isSupplier := func(name string) bool {
-		return slices.ContainsFunc(supplierNames, func(own string) bool { return equalNames(name, own) })
-	}
-	if len(t.Addressees) > 0 && !slices.ContainsFunc(t.Addressees, isSupplier) { // the supplier has added to the title
-		notes = append(notes, inquiry.Note{Line: 1, Text: t.Addressees[len(t.Addressees)-1]})
-	}
-	return t.Filled(), slices.DeleteFunc(notes, func(note inquiry.Note) bool { return !isNews(note.Text) })
-}
-
 // placeNotes keeps the mentions outside the rows on all goods of the request and of its invoices, unless the answer
 // gives that name as their origin.
 func (r *answerReader) placeNotes(notes []inquiry.Note, rows []inquiry.Answered, materials []*Material) {

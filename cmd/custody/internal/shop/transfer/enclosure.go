@@ -209,10 +209,14 @@ func (r *mailReader) addTables() {
 			}
 		}
 		var whole inquiry.Table
+		if zippedAttachments(first.Message.Content) == nil {
+			whole.Unread = []string{"the e-mail may have text beside the workbook"}
+		}
 		for _, table := range answer {
 			whole.Rows = append(whole.Rows, table.Rows...)
 			whole.Damaged = append(whole.Damaged, table.Damaged...)
 			whole.Notes = append(whole.Notes, table.Notes...)
+			whole.Unread = append(whole.Unread, table.Unread...)
 			whole.Addressees = append(whole.Addressees, table.Addressees...)
 			whole.Askers = append(whole.Askers, table.Askers...)
 			whole.EncodingNote = cmp.Or(whole.EncodingNote, table.EncodingNote)

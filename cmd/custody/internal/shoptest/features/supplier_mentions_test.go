@@ -152,6 +152,23 @@ func TestEveryCellOfAWorkbookIsChecked(t *testing.T) {
 	b.wantClean(stone)
 }
 
+func TestFreeTextIsADoubtInAnyLanguage(t *testing.T) {
+	b := newBench(t)
+	b.buy("D-1", Castings, unknownStone)
+	const finnish = "kivet ovat Venäjältä"
+	for _, cell := range []string{"Origin!B8", "Origin!E8", "Origin!O7", "Origin!P7", "Origin!R8", "Origin!A17", "Origin!A1", "Letter!B2"} {
+		doubts := Must(b.planWorkbook(Castings, map[string]string{"Origin!I7": "Canada", cell: "OLD " + finnish})).Doubts()
+		WantEqual(t, cell+": doubts", len(doubts), 1)
+		WantEqual(t, cell, doubts[0].Code, origin.UnreadText)
+		WantText(t, doubts[0].Message, finnish)
+	}
+	_, err := b.planWorkbook(Castings, map[string]string{"Letter!B2": finnish})
+	WantText(t, fmt.Sprint(err), finnish)
+
+	plain := Must(b.planWorkbook(Castings, map[string]string{"Origin!I7": "Canada", "Origin!O7": "yes", "Origin!B8": "1/2/2027"}))
+	WantEqual(t, "doubts without free text", len(plain.Doubts()), 0)
+}
+
 func TestUndoNamesTheWarningsOfARefusedAnswer(t *testing.T) {
 	b := newBench(t)
 	stone := b.buy("D-1", Castings, unknownStone).Item
@@ -178,6 +195,8 @@ func TestOutsideCustomerGetsTheMentionUntilItIsConfirmed(t *testing.T) {
 	shop.takeReply(seller.reply("Corner Shop"))
 	WantText(t, shop.saidOf(own), "Russia is named in a remark")
 	WantText(t, shop.saidOf(own), "Alrosa is named in a remark")
+	taken := Must(shop.Fresh().Undo.Answers())[0]
+	WantText(t, fmt.Sprint(Must(shop.Undo.Plan(t.Context(), taken.ID)).Caveats()), "Alrosa is named in a remark")
 
 	seller.RecordAnswer(seller.planAnswer(Castings, inquiry.Reply{Countries: "Russia", Producer: "Alrosa"}, stone))
 	line := shop.takeReply(seller.reply("Corner Shop")).Lines[0]

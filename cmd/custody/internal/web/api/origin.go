@@ -19,11 +19,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/transfer"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/ledger"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 )
-
-// CuttingCountry is the code of the warning that a mining country may be where the diamonds were cut.
-const CuttingCountry fault.Code = "cutting-country"
 
 // Gap is a material of unknown origin.
 type Gap struct {
@@ -167,13 +163,7 @@ func fileFindings(c *call, t origin.TypedAnswer, in AnswerRequest) (AnswerResult
 
 // takeAnswer records a planned answer, unless it has a warning that the caller has not accepted.
 func takeAnswer(c *call, answer *origin.Answer, in AnswerRequest) (_ AnswerResult, err error) {
-	var doubts []business.Warning
-	if doubt := answer.CuttingDoubt(); doubt != "" {
-		doubts = append(doubts, business.Warning{Code: CuttingCountry, Message: doubt})
-	}
-	for _, g := range answer.WarningGroups() {
-		doubts = append(doubts, business.Warning{Code: g.Code, Message: telling.Capital(g.String()) + "."})
-	}
+	doubts := answer.Doubts()
 	if err = c.decide(doubts); err == nil {
 		err = c.shop.Supplier.CommitAnswer(c.ctx, answer, in.SkipBadRows)
 	} else if keepErr := c.shop.Supplier.KeepRefused(c.ctx, answer); keepErr != nil {

@@ -145,9 +145,7 @@ func (t *task) takeAnswer(plan func() (*origin.Answer, error)) error {
 	}
 	review := &answerReview{
 		Answer: answer, Errors: site.FirstOf(answer.Errors, listedMax), Remarks: site.FirstOf(answer.Remarks, listedMax),
-	}
-	for _, g := range answer.WarningGroups() {
-		review.Warnings = append(review.Warnings, business.Warning{Code: g.Code, Message: "warning for " + g.String()})
+		Warnings: answer.Doubts(),
 	}
 	for _, g := range answer.WithheldGroups() {
 		review.Warnings = append(review.Warnings, business.Warning{Code: g.Code, Message: strings.ToLower(g.Verdict()) + ": " + g.String()})
@@ -172,6 +170,9 @@ func (t *task) takeAnswer(plan func() (*origin.Answer, error)) error {
 		t.MayAmend = t.Shop.Proposals.CanAdoptAnswers(t.Ctx, answer.Supplier)
 	}
 	for _, w := range review.Warnings {
+		if w.Code == origin.UnreadText || w.Code == origin.CuttingCountry { // the person has settled those
+			continue
+		}
 		t.Notices = append(t.Notices, site.Advised(w))
 	}
 	for _, g := range answer.WithheldGroups() {

@@ -1,6 +1,8 @@
 package inquiry
 
 import (
+	"archive/zip"
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -41,6 +43,8 @@ type Table struct {
 	Damaged []Answered
 	// Notes has the cells outside the rows, on all sheets, apart from the title, the instructions and the choices.
 	Notes []Note
+	// Unread names the parts of the file that may have text, and that the program cannot quote.
+	Unread []string
 	// Askers has what the title may give as the asker's name, since a name can have the word "to" in it.
 	Askers []string
 	// Addressees is like Askers for the name of the supplier.
@@ -88,6 +92,9 @@ func ReadTable(content []byte, encoding string) (t Table, err error) {
 		}
 		if len(others) < len(sheets) { // a file without a request may be a stock list
 			t.addOtherSheets(others)
+			if hasAnnotations(file) {
+				t.Unread = append(t.Unread, "the workbook may have comments on cells, text boxes or pictures")
+			}
 		}
 	}
 	if !found {
@@ -96,10 +103,23 @@ func ReadTable(content []byte, encoding string) (t Table, err error) {
 	return t, nil
 }
 
+// hasAnnotations reports whether a file is a workbook with content that lies in no cell.
+func hasAnnotations(file []byte) bool {
+	workbook, err := zip.NewReader(bytes.NewReader(file), int64(len(file)))
+	if err != nil {
+		return false // delimited text
+	}
+	return slices.ContainsFunc(workbook.File, func(part *zip.File) bool {
+		isFolder := part.FileInfo().IsDir()
+		return !isFolder && (strings.HasPrefix(part.Name, "xl/comments") || strings.HasPrefix(part.Name, "xl/drawings/"))
+	})
+}
+
 func (t *Table) addOtherSheets(sheets []*sheet.Sheet) {
 	for _, s := range sheets {
 		for row := range s.Rows {
-			if _, isChoice := parse.Country(row.Cell(0)); isChoice && s.Name == countrySheet {
+			_, isCountry := parse.Country(row.Cell(0))
+			if isChoice := isCountry || row.Cell(0) == unknownCountry; isChoice && s.Name == countrySheet {
 				row.Cells = row.Cells[1:]
 			}
 			t.addNotes(row)

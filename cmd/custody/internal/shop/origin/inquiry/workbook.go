@@ -28,6 +28,9 @@ const (
 	titleWithoutAsker = "Where did these materials come from? A request to "
 )
 
+// unknownCountry is the first choice among the countries.
+const unknownCountry = "unknown"
+
 const ownRecords = "If you keep your records with the program Custody, import this file there: it replies for you."
 
 func (r Request) instructions() []string {
@@ -155,7 +158,7 @@ func (w *writer) addChoices(first, last int) {
 		}
 	}
 	slices.Sort(names)
-	names = slices.Insert(names, 0, "unknown")
+	names = slices.Insert(names, 0, unknownCountry)
 	_, err := w.NewSheet(countrySheet)
 	w.check(err)
 	w.check(w.SetSheetCol(countrySheet, "A1", &names))
