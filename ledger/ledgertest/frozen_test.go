@@ -42,6 +42,7 @@ func TestFrozenVectors(t *testing.T) {
 		{"summaryexamples.jsonl", 17, "f1c6a390ca8416b1002eb627c304a14f957b31aec02a3708dd11ad7eb7a4e932"},
 		{"summaryrestatements.jsonl", 20, "2324e759f16d9fbcc73e792a8f8bf09437f7e53196b734ed6e363ff6522e1808"},
 		{"summaryversion4.jsonl", 31, "ac4bb5aecc8eb75cea7b0ba4834ac74b6521e3c04a39668b6c624ad28abf2e09"},
+		{"summaryversion4.jsonl", 43, "3f8f46a4f1d05a20d245282308ff6d91ebef1c6edbbc4a91967b298593020421"},
 		{"export/checkpoint", 10, "7001094b32761f92ab13c62e5d9749650d6834f71327c8924151a766a49275d2"}, // its root fixes the tiles
 	} {
 		lines := bytes.SplitAfter(must(os.ReadFile("../testdata/vectors/"+frozen.file)), []byte("\n"))

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from amendments import UNLISTED, are_alike
 from changes import main_metal
-from documents import DOCUMENTED, STATED, UNLISTED_MATTER, differ, fits, names_of
+from documents import DOCUMENTED, STATED, UNLISTED_MATTER, differ, family, fits, names_of
 from matter import Source
 from tables import Claim, DocumentKind, Material, Nature, OriginKind, Process
 
@@ -208,7 +208,8 @@ def combined(reports):
     def shared(name, otherwise):
         return getattr(reports[0], name) if len({getattr(r, name) for r in reports}) == 1 else otherwise
 
-    kind = shared("kind", 0)
+    families = {family(r.kind) for r in reports}
+    kind = shared("kind", families.pop() if len(families) == 1 else 0)
     countries = sorted({country for r in reports for country in r.countries}) if kind and all(r.countries for r in reports) else ()
     report = Source(0, kind, tuple(countries), "", shared("producer", ""), (0, 0), shared("refiner", ("", "")))
     return report if report != Source(kind=0) else None

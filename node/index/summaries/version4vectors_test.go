@@ -26,13 +26,13 @@ const version4File = "../../../ledger/testdata/vectors/summaryversion4.jsonl"
 func TestVersion4Examples(t *testing.T) {
 	suitetest.NeedLong(t)
 	var file []byte
-	for _, e := range version4Examples {
+	check := func(e example, outline func(*summary.Summary) string) {
 		t.Run(e.name, func(t *testing.T) {
 			w := newRevisionWorld(t)
 			c := w.inVersions3And4(e.name, e.play(w))
 			var got []string
 			for pair := range slices.Chunk(c.Payloads, 2) {
-				third, fourth := outlineOfVersion4(must(signed.Parse(pair[0])).Body), outlineOfVersion4(must(signed.Parse(pair[1])).Body)
+				third, fourth := outline(must(signed.Parse(pair[0])).Body), outline(must(signed.Parse(pair[1])).Body)
 				if got = append(got, third); fourth != third {
 					got = append(got, "version 4: "+fourth)
 				}
@@ -43,10 +43,16 @@ func TestVersion4Examples(t *testing.T) {
 			file = append(append(file, text(c)...), '\n')
 		})
 	}
+	for _, e := range version4Examples {
+		check(e, outlineOfVersion4)
+	}
 	for seed := range uint64(6) {
 		h := newVersion4History(t, seed)
 		h.play(60)
 		file = append(append(file, text(h.inVersions3And4(fmt.Sprint("seed ", seed), h.liveSubjects()))...), '\n')
+	}
+	for _, e := range version4Details {
+		check(e, outlineOfDetails)
 	}
 	if *update && !t.Failed() {
 		must(0, os.WriteFile(version4File, file, 0o644))
