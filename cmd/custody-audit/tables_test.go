@@ -304,20 +304,20 @@ func checkReconcile(d writtenTables, _ auditortest.World) {
 func checkQueries(d writtenTables, w auditortest.World) {
 	page, _ := os.ReadFile("../../docs/auditor/tables.md")
 	blocks := regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(string(page), -1)
-	if len(blocks) != 7 {
-		d.t.Fatalf("the page has %d queries, and this test knows 7", len(blocks))
+	if len(blocks) != 8 {
+		d.t.Fatalf("the page has %d queries, and this test knows 8", len(blocks))
 	}
 	var events []provenance.Applied
 	state := d.replay(func(applied provenance.Applied, _ rules.View) { events = append(events, applied) })
 	checkMonthQuery(d, blocks[0][1], events)
 	checkTrailQuery(d, blocks[1][1], events)
 	checkCountryQuery(d, blocks[2][1], slices.Collect(maps.Keys(w.Items)), state)
-	for _, block := range blocks[3:6] { // the tests of the views check the answers
+	for _, block := range blocks[3:7] { // the tests of the views check the answers
 		if len(d.sqlite(block[1])) == 0 {
 			d.t.Errorf("no answer to %s", block[1])
 		}
 	}
-	checkSampleQuery(d, blocks[6][1])
+	checkSampleQuery(d, blocks[7][1])
 	checkOwners(d, w, state)
 }
 

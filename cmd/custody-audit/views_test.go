@@ -42,7 +42,7 @@ func TestViewsMissNoGoods(t *testing.T) {
 			}
 		})
 	}
-	if len(demanded) != 4 {
+	if len(demanded) != 5 {
 		t.Errorf("the histories demand nothing of some view: %v", demanded)
 	}
 }
@@ -113,6 +113,68 @@ func TestViewsAnswerExactly(t *testing.T) {
 		}
 		if slices.Sort(got); !slices.Equal(got, want) {
 			t.Errorf("%s gives %q, want %q", sql, got, want)
+		}
+	}
+}
+
+func TestViewsDescribeGoodsForAReport(t *testing.T) {
+	w := auditortest.World{Ledger: ledgertest.New(t, 3, ledgertest.OnVersion4), T: t}
+	w.ActivateVersion5()
+	dealer := w.Admit(w.Founders[0], custodyv1.Role_ROLE_RETAILER)
+	names := map[string]string{}
+	register := func(name string, goods *custodyv1.ItemRegister) ledger.ItemID {
+		id := w.Register(dealer, goods)
+		names[id.String()] = name
+		return id
+	}
+	file := func(item ledger.ItemID, kind custodyv1.DocumentKind, claim custodyv1.Claim, countries ...string) {
+		w.Do(dealer, &custodyv1.Attest{
+			Item: item[:], Kind: kind, Issuer: "EXAMPLELAB", Number: "222", DocumentSha256: slices.Concat(item[:], item[:12]), IssuedMs: w.Now,
+			Countries: countries, Claims: []*custodyv1.ClaimMade{{Claim: claim, Level: custodyv1.Evidence_EVIDENCE_STATED}},
+		})
+	}
+	const natural = custodyv1.Nature_NATURE_NATURAL
+	numbered := pt.Diamond(natural, pt.Mined(pt.Carat, "RU"))
+	numbered.OutsideIds = []*custodyv1.OutsideId{{Kind: custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT, Issuer: "EXAMPLELAB", Number: "111"}}
+	stone := register("stone", numbered)
+	either := register("either", pt.Diamond(natural, pt.Mined(2*pt.Carat, "BW", "RU")))
+	file(either, custodyv1.DocumentKind_DOCUMENT_KIND_GRADING_REPORT, custodyv1.Claim_CLAIM_NATURE)
+	answered := register("answered", pt.Rough(pt.Unknown(3*pt.Carat)))
+	file(answered, custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION, custodyv1.Claim_CLAIM_ORIGIN, "RU")
+	register("parcel", pt.Rough(pt.Mined(4*pt.Carat, "RU"), pt.Unknown(5*pt.Carat)))
+	register("elsewhere", pt.Rough(pt.Mined(pt.Carat, "CA")))
+	incomplete := pt.Piece(pt.MinedLine(pt.Carat, "RU"))
+	incomplete.BillIncomplete, incomplete.Mass = true, pt.Weighed(3*pt.Gram)
+	register("brooch", incomplete)
+	ring := ledger.NewItemID(w.Do(dealer, &custodyv1.Transform{
+		Process: custodyv1.Process_PROCESS_ASSEMBLE, Inputs: []*custodyv1.ItemRef{w.Ref(stone)},
+		Outputs: []*custodyv1.Output{{Form: custodyv1.Form_FORM_PIECE, Mass: pt.Weighed(pt.Carat)}},
+	}), 0)
+	names[ring.String()] = "ring"
+	w.Do(dealer, &custodyv1.Release{Item: w.Ref(ring), Reason: custodyv1.OutsideReason_OUTSIDE_REASON_CONSUMER, Country: "JP"})
+
+	d := writeTables(t, w)
+	d.sqlite(".read schema.sql")
+	const described = "SELECT item, printf('%s %s|%s|%s|%s|%s', weight, unit, report_numbers, holder_country, "
+	for sql, want := range map[string][]string{
+		described + "certainty, recorded_origin) AS value FROM goods_by_country WHERE country = 'RU' AND stated_as = 'origin'": {
+			"answered 3.0 ct||BE|possible|diamond unknown 3.0 ct",
+			"brooch 3.0 g||BE|in part|diamond RU 1.0 ct; unlisted parts unknown",
+			"either 2.0 ct|EXAMPLELAB 222|BE|possible|diamond BW or RU 2.0 ct",
+			"parcel 9.0 ct||BE|in part|diamond RU 4.0 ct; diamond unknown 5.0 ct",
+			"ring 0.2 g||JP|certain|diamond RU 1.0 ct",
+			"stone 1.0 ct|EXAMPLELAB 111|JP|certain|diamond RU 1.0 ct",
+		},
+		described + "material, kind) AS value FROM unknown_origins": {
+			"answered 3.0 ct||BE|diamond|unknown", "brooch  ||BE||unknown", "parcel 5.0 ct||BE|diamond|unknown",
+		},
+	} {
+		var got []string
+		for _, row := range query[struct{ Item, Value string }](d, sql) {
+			got = append(got, names[row.Item]+" "+row.Value)
+		}
+		if slices.Sort(got); !slices.Equal(got, want) {
+			t.Errorf("%s\n got %q\nwant %q", sql, got, want)
 		}
 	}
 }

@@ -46,10 +46,15 @@ func (w *rowWriter) writeItemVersion(entry string, item rules.Item, lineage stri
 	id := item.ID.String()
 	matter, _ := state.Matter(item.ID)
 	micrograms, inUnit, unit := weight(matter.Mass, matter.Material)
-	outsideIDs := list(state.Claims(item.ID), "; ", func(claimed rules.OutsideID) string { return claimed.Issuer + " " + claimed.Number })
+	outsideIDs := state.Claims(item.ID)
+	reports := slices.DeleteFunc(slices.Clone(outsideIDs), func(id rules.OutsideID) bool { return !isReportNumber(id.Kind) })
 	w.itemVersions.add(entry, id, lineage, statusWords[item.Status], heldBy, ownedBy, shares, setIn, word(matter.Material), word(matter.Form),
-		knownNumber(matter.Count), micrograms, inUnit, unit, text(outsideIDs), flagsOf(item))
+		knownNumber(matter.Count), micrograms, inUnit, unit, numbersOf(outsideIDs), flagsOf(item), numbersOf(reports))
 	w.writeMatter(place{entry: entry, item: id, line: "0"}, matter, state)
+}
+
+func numbersOf(ids []rules.OutsideID) string {
+	return text(list(ids, "; ", func(id rules.OutsideID) string { return id.Issuer + " " + id.Number }))
 }
 
 func flagsOf(item rules.Item) string {
@@ -77,6 +82,9 @@ func (w *rowWriter) writeMatter(at place, matter rules.Matter, state rules.View)
 	}
 	for i, line := range matter.Bill {
 		w.writeSubstance(place{entry: at.entry, item: at.item, part: at.part, line: number(i + 1)}, line)
+	}
+	if matter.Incomplete { // whatever the bill leaves out may come from anywhere
+		w.origins.add(at.entry, at.item, at.part, "0", "", "", word(custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN), "", "", "", "", "", "", "")
 	}
 	for _, child := range matter.Children {
 		part, _ := state.Matter(child)

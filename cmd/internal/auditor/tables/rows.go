@@ -35,7 +35,7 @@ func newRowWriter(files *fileSet) *rowWriter {
 		parties:   files.create("parties", "party role public_name country admitted_entry sponsors suspended"),
 		transfers: files.create("transfers", "entry recorded_at type mode from_party to_party moves_custody moves_title item micrograms weight unit"),
 		itemVersions: files.create("item_versions",
-			"entry item lineage status holder owner shares set_in material form count micrograms weight unit outside_ids flags"),
+			"entry item lineage status holder owner shares set_in material form count micrograms weight unit outside_ids flags report_numbers"),
 		contents: files.create("contents", "entry item part line material metal species nature stage treatments micrograms weight unit"),
 		origins:  files.create("origins", "entry item part line material metal kind countries mine producer refiner micrograms weight unit"),
 		documents: files.create("documents",

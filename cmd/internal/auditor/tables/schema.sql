@@ -59,6 +59,7 @@ CREATE TABLE item_versions ( -- an item as it is after each entry that names or 
   micrograms INTEGER, weight REAL, unit TEXT, -- gross
   outside_ids TEXT, -- such as the numbers of reports and bars
   flags TEXT,       -- lost, stolen, damaged, disputed, on-hold; for recalls, see the view recalled_goods
+  report_numbers TEXT, -- those outside ids that are a laboratory's report or inscription
   PRIMARY KEY (item, entry)
 );
 
@@ -81,7 +82,7 @@ CREATE TABLE origins ( -- the recorded origin of those contents; for later answe
   item TEXT,
   part TEXT,
   line INTEGER,
-  material TEXT,
+  material TEXT,  -- empty for the parts that a piece's bill leaves out
   metal TEXT,
   kind TEXT,      -- such as mined, recycled or unknown
   countries TEXT, -- every possible country, such as 'BW CA'

@@ -112,12 +112,17 @@ func (s *statements) addOrigins(matter rules.Matter) {
 
 func (s *statements) addNumbers(item ledger.ItemID, ids ...*custodyv1.OutsideId) {
 	for _, id := range ids {
-		if id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT || id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_INSCRIPTION {
+		if isReportNumber(id.Kind) {
 			s.add(item, 0, topicReport, strings.TrimPrefix(id.Number, id.Issuer))
 		} else {
 			s.add(item, 0, topicSerial, id.Number)
 		}
 	}
+}
+
+// isReportNumber includes an inscription, which repeats the number of the stone's report.
+func isReportNumber(kind custodyv1.OutsideIdKind) bool {
+	return kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_LABORATORY_REPORT || kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_INSCRIPTION
 }
 
 // addDocument counts a document on a whole piece for each item that is set in the piece, too.

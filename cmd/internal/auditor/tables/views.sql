@@ -16,8 +16,24 @@ CREATE VIEW goods AS
     WHERE (SELECT set_in FROM item_versions WHERE item = source ORDER BY entry DESC LIMIT 1) = whole.item
   )
   SELECT item, set_in, holder, owner,
-    (SELECT holder FROM item_versions WHERE item = outermost AND holder NOT IN ('', 'outside') ORDER BY entry DESC LIMIT 1) AS last_member
+    (SELECT holder FROM item_versions WHERE item = outermost AND holder NOT IN ('', 'outside') ORDER BY entry DESC LIMIT 1) AS last_member,
+    iif(holder = 'outside', -- the country that the goods were released to
+      (SELECT country FROM item_versions JOIN events USING (entry) WHERE item = outermost AND type = 'release' ORDER BY entry DESC LIMIT 1),
+      (SELECT country FROM parties WHERE party = holder)) AS holder_country
   FROM whole;
+
+-- The same goods as a report describes them. The weight is gross, so that of a piece includes the items set in it.
+-- Goods whose record has no report number have the numbers of their grading reports.
+CREATE VIEW described_goods AS
+  WITH graded(item, numbers) AS MATERIALIZED (
+    SELECT item, group_concat(number, '; ') FROM (
+      SELECT DISTINCT iif(part = '', item, part) AS item, issuer || iif(issuer = '', '', ' ') || number AS number
+      FROM standing_documents WHERE kind = 'grading report' AND number != ''
+    ) GROUP BY item
+  )
+  SELECT goods.*, coalesce(nullif(report_numbers, ''), numbers, '') AS report_numbers,
+    material, form, count, micrograms, weight, unit, entry AS last_entry
+  FROM goods JOIN items USING (item) LEFT JOIN graded USING (item);
 
 -- Each country and each recall that is stated of an item, of what the item came from, or of other goods of its lot.
 CREATE VIEW reach AS
@@ -53,8 +69,32 @@ CREATE VIEW reach AS
   SELECT DISTINCT item, topic, value FROM passed;
 
 -- Which goods may come from a country? stated_as is 'origin' or 'place', like the topic of a statement.
+-- certainty is empty for a place. For an origin, it says how today's record of the goods names the country:
+--   certain: as the only country of all of the goods
+--   in part: as the only country of a part of the goods, such as one stone of a ring
+--   possible: as one of several countries, or not at all, if only a document or an earlier record names the country
+-- recorded_origin is that record, such as 'diamond BW or RU 1.01 ct; gold recycled 3.0 g'.
 CREATE VIEW goods_by_country AS
-  SELECT value AS country, topic AS stated_as, goods.* FROM reach JOIN goods USING (item) WHERE topic != 'recall';
+  SELECT value AS country, topic AS stated_as, described_goods.*,
+    iif(topic = 'place', '', (
+      SELECT CASE WHEN min(countries = value) THEN 'certain' WHEN max(countries = value) THEN 'in part' ELSE 'possible' END
+      FROM origins WHERE entry = last_entry AND origins.item = reach.item
+    )) AS certainty,
+    (
+      SELECT group_concat(
+        coalesce(nullif(metal, ''), nullif(material, ''), 'unlisted parts') || ' ' ||
+        iif(countries = '', kind, replace(countries, ' ', ' or ')) || coalesce(' ' || weight || ' ' || unit, ''), '; ')
+      FROM origins WHERE entry = last_entry AND origins.item = reach.item
+    ) AS recorded_origin
+  FROM reach JOIN described_goods USING (item) WHERE topic != 'recall';
+
+-- Which goods may come from anywhere? Each row is a part whose record names no country, and has the weight of that part.
+-- Its kind may be known, such as recycled. A set item has its own rows, so the weights can be added up.
+CREATE VIEW unknown_origins AS
+  SELECT g.item, set_in, holder, owner, last_member, holder_country, report_numbers,
+    line, origins.material, metal, kind, origins.micrograms, origins.weight, origins.unit
+  FROM described_goods g JOIN origins ON entry = last_entry AND origins.item = g.item
+  WHERE part = '' AND countries = '';
 
 -- Whom does a recall concern? A recall that was lifted has no rows.
 CREATE VIEW recalled_goods AS

@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/provenance"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	"github.com/custodyledger/custodyledger/node/index/summaries"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
@@ -52,6 +53,11 @@ func Query[Row any](t testing.TB, folder string, commands ...string) (rows []Row
 // answer is what a view or a summary says of an item, such as a country.
 type answer struct{ Item, Value string }
 
+// unknownOriginsSQL repeats the rows of a set item for the pieces around it, as their summaries do.
+const unknownOriginsSQL = `WITH RECURSIVE around(item, value) AS (
+  SELECT item, kind FROM unknown_origins UNION SELECT set_in, value FROM around JOIN items USING (item)
+) SELECT * FROM around`
+
 // questions has the query of each view, and the values that a summary demands of that view.
 var questions = []struct {
 	view, sql string
@@ -61,6 +67,7 @@ var questions = []struct {
 	{"places", "SELECT item, country AS value FROM goods_by_country WHERE stated_as = 'place'", places},
 	{"recalls", "SELECT item, ground AS value FROM recalled_goods", recallGrounds},
 	{"undocumented", "SELECT item, countries AS value FROM undocumented_origins", undocumentedOrigins},
+	{"unknown", unknownOriginsSQL, kindsWithoutCountry},
 }
 
 // Compare fails the test if a view lacks goods that their summary names. The tables must be loaded, and be those of
@@ -147,6 +154,18 @@ func originCountries(s *summary.Summary) (countries []string) {
 		countries = slices.Concat(countries, c.Found.Countries, c.Was.Countries)
 	}
 	return append(countries, changed(s, summary.FieldCountries)...)
+}
+
+// kindsWithoutCountry returns the recorded kinds of the origins that name no country.
+func kindsWithoutCountry(s *summary.Summary) (kinds []string) {
+	for _, part := range s.Parts {
+		for _, c := range part.Components() {
+			if c.Countries == "" {
+				kinds = append(kinds, vocabulary.Value(c.Kind))
+			}
+		}
+	}
+	return kinds
 }
 
 // changed returns the old and new countries of some fields, as the summary's concerns name them.
