@@ -13,7 +13,10 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
+	"github.com/custodyledger/custodyledger/cmd/internal/settings"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/bundle"
+	"github.com/custodyledger/custodyledger/ledger/selfkept"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/contract/login"
 	"github.com/custodyledger/custodyledger/node/host/version"
@@ -23,21 +26,30 @@ import (
 // keyVariable names the file of --key where the command line does not.
 const keyVariable = "CUSTODY_AUDIT_KEY"
 
-// access reaches a ledger with the genesis, nodes and key of the command line. It keeps nothing on the disk.
+// access reaches a ledger with the genesis, nodes and key of the command line, or with those of a profile. It writes
+// nothing to the disk.
 type access struct {
+	env            func(string) string
+	profileName    string
 	genesisPath    string
 	nodes          []string
+	dataFolders    []string
 	keyPath        string
 	passphrasePath string
 	timeout        time.Duration
 	warn           func(error)
+
+	readsEntries bool   // the command has the flag --key
+	profileHome  string // the settings folder, if the genesis is that of a profile
 
 	key     *keyfile.Key // nil until it is opened
 	clients []*client.Client
 }
 
 func (a *access) addGenesisFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&a.genesisPath, "genesis", "", "genesis `file` of the ledger, from an association that you trust")
+	cmd.Flags().StringVar(&a.genesisPath, "genesis", "", "genesis `file` of the ledger, from an association that you trust; default: that of your profile")
+	cmd.Flags().StringVar(&a.profileName, "profile", "", "`name` under which 'custody join' joined the ledger; default: the chosen or only one [$"+settings.ProfileVariable+"]")
+	cmd.MarkFlagsMutuallyExclusive("genesis", "profile")
 }
 
 func (a *access) addPassphraseFlag(cmd *cobra.Command) {
@@ -53,7 +65,8 @@ func (a *access) addNodeFlags(cmd *cobra.Command, help string) {
 func (a *access) addFlags(cmd *cobra.Command) {
 	a.addGenesisFlag(cmd)
 	a.addNodeFlags(cmd, "default: those of today's members")
-	cmd.Flags().StringVar(&a.keyPath, "key", os.Getenv(keyVariable), "`file` with the key that the nodes let you in by [$"+keyVariable+"]")
+	cmd.Flags().StringVar(&a.keyPath, "key", os.Getenv(keyVariable), "`file` with the key that the nodes let you in by; default: that of your profile [$"+keyVariable+"]")
+	cmd.PreRun = func(*cobra.Command, []string) { a.readsEntries = true }
 	a.addPassphraseFlag(cmd)
 }
 
@@ -63,17 +76,19 @@ func (a *access) addSourceFlags(cmd *cobra.Command) func() auditor.Where {
 	dirs := cmd.Flags().StringArray("dir", nil, "`folder` that an export wrote; may be repeated")
 	tiles := cmd.Flags().StringArray("tiles", nil, "`URL` below which a server has tiles; may be repeated")
 	return func() auditor.Where {
-		if cmd.Flags().Changed("key") && len(a.nodes) == 0 && len(*dirs)+len(*tiles) > 0 {
-			a.warn(errors.New("no node is read, because --dir or --tiles names the sources; add --node for each node to compare them with"))
+		if cmd.Flags().Changed("key") && len(a.nodes) == 0 && len(*dirs)+len(*tiles)+len(a.dataFolders) > 0 {
+			a.warn(errors.New("no node is read, because --data, --dir or --tiles names the sources; add --node for each node to compare them with"))
 		}
-		return auditor.Where{Nodes: a.nodes, Dirs: *dirs, Tiles: *tiles}
+		return auditor.Where{Nodes: a.nodes, Dirs: *dirs, Tiles: *tiles, Data: a.dataFolders}
 	}
 }
 
 // Genesis implements auditor.Access.
 func (a *access) Genesis() (file []byte, genesis *ledger.Genesis, err error) {
 	if a.genesisPath == "" {
-		return nil, nil, &exit.Error{Code: exit.Local, Err: errors.New("no genesis file"), Hint: "Ask an association for its genesis.json, and name it with --genesis."}
+		if err := a.useProfile(); err != nil {
+			return nil, nil, err
+		}
 	}
 	if file, err = keyfile.ReadText(a.genesisPath, ledger.GenesisBytesMax); err != nil {
 		return nil, nil, fmt.Errorf("genesis: %w", err)
@@ -86,9 +101,15 @@ func (a *access) Genesis() (file []byte, genesis *ledger.Genesis, err error) {
 
 // ClientOf implements auditor.Access.
 func (a *access) ClientOf(nodes []string) (*client.Client, error) {
-	genesis, _, err := a.Genesis()
+	genesis, decoded, err := a.Genesis()
 	if err != nil {
 		return nil, err
+	}
+	if a.profileHome != "" && len(nodes) == 0 && selfkept.Is(decoded.Name) {
+		return nil, &exit.Error{
+			Code: exit.Local, Err: errors.New("the profile is that of a shop on its own, which has no node on the network"),
+			Hint: "Audit an export of its ledger with --dir, or name another ledger with --profile or --genesis.",
+		}
 	}
 	if a.timeout <= 0 {
 		return nil, fmt.Errorf("--timeout %v: expected a duration above 0, such as 30s", a.timeout)
@@ -134,9 +155,17 @@ func (a *access) openKey() error {
 	return nil
 }
 
-// MembersOf implements auditor.Access. It knows only what this run has learned.
+// MembersOf implements auditor.Access. It knows what this run has learned, and the proof that custody keeps for a
+// profile. The nodes of the genesis may all have moved since.
 func (a *access) MembersOf(genesis []byte) client.Members {
-	members, _ := client.ReadMembers(genesis, nil) // the genesis was decoded before
+	var proof []byte
+	if a.profileHome != "" {
+		proof, _ = keyfile.ReadLimited(settings.MembersPath(a.profileHome, ledger.GenesisID(genesis)), bundle.BytesMax) // it may be missing
+	}
+	members, err := client.ReadMembers(genesis, proof)
+	if err != nil {
+		members, _ = client.ReadMembers(genesis, nil) // the genesis was decoded before
+	}
 	for _, c := range a.clients {
 		if c.Members().Succeeds(members) {
 			members = c.Members()

@@ -19,22 +19,32 @@ func addStateFlags(cmd *cobra.Command, options *auditor.Options) {
 
 func (a *app) auditCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "audit --genesis FILE [--state FILE]",
+		Use:   "audit [--genesis FILE] [--state FILE] [--summaries FILE] [--data DIR]",
 		Short: "Verify every signature, rule and hash of the ledger once",
 		Long: `Verify every signature, rule and hash of the ledger, and compare the result with the
 checkpoints that the associations signed. Several sources must hold the same ledger.
 An audit of nodes keeps its newest checkpoint in your settings folder, and the next one
 refuses a ledger that contradicts it. With --state, the audit uses that file instead,
-goes on where the last one ended, and also refuses a ledger that is shorter.`,
+goes on where the last one ended, and also refuses a ledger that is shorter.
+One node that admits you is enough. Of the other nodes, the checkpoints are compared.
+
+--summaries computes signed summaries again, and names the signers of a false one.
+--data reads a node's backup, or the data folder of a stopped node. Both flags start
+custodyd, which must be in the same folder as this program or on the PATH.`,
 		Args: arguments(),
 	}
 	var options auditor.Options
 	where := a.addSourceFlags(cmd)
 	addStateFlags(cmd, &options)
 	cmd.Flags().StringVar(&options.PolicyPath, "policy", "", "policy `file` that the ledger must also hold under")
+	cmd.Flags().StringArrayVar(&options.Summaries, "summaries", nil, "`file` or declaration with signed summaries to check; may be repeated")
+	cmd.Flags().StringArrayVar(&a.dataFolders, "data", nil, "`folder` of a backup, or of a node that is not running; may be repeated")
+	cmd.MarkFlagsMutuallyExclusive("summaries", "state")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		options.Where = where()
-		a.genesisPath = cmp.Or(a.genesisPath, options.GenesisUnderPolicy())
+		if a.profileName == "" {
+			a.genesisPath = cmp.Or(a.genesisPath, options.GenesisUnderPolicy())
+		}
 		return auditor.Run(cmd.Context(), a.program(), options)
 	}
 	return cmd
@@ -42,7 +52,7 @@ goes on where the last one ended, and also refuses a ledger that is shorter.`,
 
 func (a *app) watchCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "watch --genesis FILE --state FILE [--witness NAME]",
+		Use:   "watch [--genesis FILE] --state FILE [--witness NAME]",
 		Short: "Audit new entries every second, raise alarms, and act as a witness",
 		Long: `Audit new entries every second, print each new final checkpoint, and raise alarms.
 The first finding ends the watch with exit code 5, and is repeated at every start.
@@ -87,7 +97,7 @@ func readWitnessFlags(cmd *cobra.Command, options *auditor.Options, giveUp strin
 
 func (a *app) exportCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "export DIR --genesis FILE",
+		Use:   "export DIR [--genesis FILE]",
 		Short: "Copy the final ledger into a folder, or extend that copy",
 		Long: `Write everything up to the last final checkpoint as files, which 'audit --dir' verifies
 without a node. A folder that was exported before is checked and extended. The entries

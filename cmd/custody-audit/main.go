@@ -33,7 +33,6 @@ func main() {
 // app is one run of the program.
 type app struct {
 	access
-	env      func(string) string
 	out, err io.Writer
 	output   string // --output
 
@@ -88,6 +87,7 @@ const rootHelp = `{{.Long}}
 
 For example:
   custody-audit audit --genesis genesis.json --key auditor.key --state state
+After 'custody join', leave out --genesis and --key.
 
 Exit codes: 0 all holds, 1 wrong use, 2 refused, 3 a source could not be read,
 5 something does not hold. 'custody-audit COMMAND --help' lists the flags.

@@ -30,7 +30,7 @@ type reportFlags struct {
 
 func (a *app) reportCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "report --genesis FILE --auditor NAME [--state FILE] [--from DATE] [--to DATE]",
+		Use:   "report [--genesis FILE] --auditor NAME [--state FILE] [--from DATE] [--to DATE]",
 		Short: "Audit the ledger, and write a report on a period for a board",
 		Long: `Audit the whole ledger, and write one HTML file about a period: the verdict, forks,
 outages, alarms, recoveries, changes of members, and figures of the trade. With --state,
@@ -149,6 +149,8 @@ func (r reportResult) Text(w io.Writer) {
 			fmt.Fprintf(w, "%s: does not hold\n", s.Name)
 		case auditor.Unreachable:
 			fmt.Fprintf(w, "%s: could not be read: %s\n", s.Name, s.Problem)
+		case auditor.Compared:
+			fmt.Fprintf(w, "%s: %s\n", s.Name, auditor.OnlyCompared)
 		case auditor.Lagging:
 			fmt.Fprintf(w, "%s: %d entries, behind the verified checkpoint\n", s.Name, s.Size)
 		}

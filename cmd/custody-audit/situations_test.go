@@ -35,6 +35,7 @@ type situation struct {
 
 func situations(founded auditortest.World) map[string]situation {
 	const holding, lagging, unreachable, faulty = auditor.Holding, auditor.Lagging, auditor.Unreachable, auditor.Faulty
+	const compared = auditor.Compared
 	type standings = []auditor.Standing
 	founded.Dealer = founded.Admit(founded.Founders[0], custodyv1.Role_ROLE_RETAILER)
 	early := founded.Grown(1, time.Minute)
@@ -45,6 +46,7 @@ func situations(founded auditortest.World) map[string]situation {
 
 	node, behind, down := standIn{world: late}, standIn{world: early}, standIn{world: late, isDown: true}
 	export := func(w auditortest.World) standIn { return standIn{world: w, isExport: true} }
+	closed := func(w auditortest.World) standIn { return standIn{world: w, isClosed: true} }
 	return map[string]situation{
 		"all is well":    {&behind, []standIn{node, node}, exit.Done, standings{holding, holding}},
 		"a node is down": {&behind, []standIn{node, down}, exit.Unreachable, standings{holding, unreachable}},
@@ -70,6 +72,15 @@ func situations(founded auditortest.World) map[string]situation {
 		"an older and shorter fork in an outage": {
 			&node, []standIn{down, {world: early.Grown(2, time.Second)}}, exit.Tampered, standings{unreachable, faulty},
 		},
+
+		"one node admits":                 {nil, []standIn{closed(late), node}, exit.Done, standings{compared, holding}},
+		"closed nodes lag and lead":       {&node, []standIn{closed(early), node, closed(long)}, exit.Done, standings{compared, holding, compared}},
+		"no node admits":                  {&node, []standIn{closed(late), closed(late)}, exit.Unreachable, standings{unreachable, unreachable}},
+		"the admitting node is down":      {&node, []standIn{down, closed(late)}, exit.Unreachable, standings{unreachable, unreachable}},
+		"a rollback with closed nodes":    {&node, []standIn{behind, closed(early)}, exit.Tampered, standings{faulty, faulty}},
+		"a closed fork of the same size":  {&behind, []standIn{node, closed(early.Grown(3, time.Hour))}, exit.Tampered, standings{holding, faulty}},
+		"a longer closed fork":            {&behind, []standIn{node, closed(early.Grown(5, time.Hour))}, exit.Tampered, standings{holding, faulty}},
+		"a closed fork before the saving": {&node, []standIn{node, closed(early.Grown(2, time.Second))}, exit.Tampered, standings{holding, faulty}},
 
 		"a shorter export":                  {nil, []standIn{export(early), export(late)}, exit.Done, standings{lagging, holding}},
 		"a shorter export, verified before": {&behind, []standIn{export(early), export(late)}, exit.Done, standings{lagging, holding}},

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditortest"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
+	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -28,6 +30,7 @@ type standIn struct {
 	isExport  bool
 	isDown    bool // nothing listens at its address
 	isJoining bool // it serves no head, like a restored node that has not caught up
+	isClosed  bool // it has not admitted the auditor
 	endsEarly bool // it ends each stream of entries one entry early, as if all were well
 
 	onRound func() // is called when an audit begins to read it; may be nil
@@ -91,6 +94,11 @@ func (s standIn) GetConsistencyProof(_ context.Context, r *custodyv1.GetConsiste
 }
 
 func (s standIn) Entries(r *custodyv1.EntriesRequest, stream grpc.ServerStreamingServer[custodyv1.EntriesResponse]) error {
+	if s.isClosed {
+		refusal, _ := status.New(codes.PermissionDenied, "only readers see every entry").
+			WithDetails(&errdetails.ErrorInfo{Domain: contract.ErrorDomain, Reason: string(contract.ReasonNotPermitted)})
+		return refusal.Err()
+	}
 	entries := s.world.Ledger.Entries[r.From:r.To]
 	if s.endsEarly {
 		entries = entries[:len(entries)-1]

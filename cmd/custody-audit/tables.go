@@ -8,7 +8,7 @@ import (
 
 func (a *app) tablesCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "tables DIR --genesis FILE [--state FILE]",
+		Use:   "tables DIR [--genesis FILE] [--state FILE]",
 		Short: "Audit the ledger, and write it as tables for SQL or a spreadsheet",
 		Long: `Audit the whole ledger, and write its final events, parties, transfers, items, origins,
 documents and recalls as CSV files into a new folder, which appears only if the audit holds.

@@ -25,7 +25,8 @@ import (
 const noWarnings = "That nothing speaks against the goods. " + signatures.NoWarnings
 
 // otherFiles is the advice for a file that this program does not check.
-const otherFiles = "'custody verify' checks declarations and disclosures. This program checks evidence, receipts, checkpoints, bundles and summaries."
+const otherFiles = "'custody verify' checks declarations and disclosures. This program checks evidence, receipts, checkpoints, bundles and summaries, " +
+	"and 'custody-audit audit --summaries' computes the summaries of a declaration again."
 
 // evidenceStart also matches evidence that was cut short or altered further on.
 var evidenceStart = regexp.MustCompile(`^\s*\{\s*"format":\s*"` + evidence.Format + `"`)
@@ -36,7 +37,7 @@ type check func(anchor.Trust) (auditor.Printable, error)
 func (a *app) verifyCommand() *cobra.Command {
 	var policyPath, bundlePath, eventPath string
 	cmd := &cobra.Command{
-		Use:   "verify FILE --genesis FILE",
+		Use:   "verify FILE [--genesis FILE]",
 		Short: "Check evidence, a receipt, a checkpoint, a bundle or a summary",
 		Long: `Check a file of evidence, and name whom it convicts. Or check the signatures of a
 receipt (.tlog-proof), a checkpoint, a bundle or a summary. The exit code is 0 if the
@@ -69,7 +70,7 @@ This command shows no warnings about the goods, such as a theft or a recall.
 	cmd.Flags().StringVar(&policyPath, "policy", "", "policy `file` of the ledger, instead of its genesis")
 	cmd.Flags().StringVar(&bundlePath, "bundle", "", "bundle `file` of the ledger that shows how its keys changed")
 	cmd.Flags().StringVar(&eventPath, "event", "", "for a receipt: `file` with the signed event, such as the event.pb of 'custody receipt --save'")
-	cmd.MarkFlagsMutuallyExclusive("policy", "genesis")
+	cmd.MarkFlagsMutuallyExclusive("policy", "genesis", "profile")
 	cmd.MarkFlagsMutuallyExclusive("bundle", "node")
 	return cmd
 }

@@ -19,7 +19,7 @@ import (
 // folderPageEntries bounds one answer of read-data.
 const folderPageEntries = 1024
 
-// readDataCommand is what 'custody audit --data' and its like start; see contract.FolderSummary.
+// readDataCommand is what an audit or an export with --data starts; see contract.FolderSummary.
 func readDataCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "read-data DIR",

@@ -10,7 +10,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/index/summaries"
 )
 
-// recomputeCommand is what 'custody audit --summaries' starts; see contract.RecomputeInput.
+// recomputeCommand is what an audit with --summaries starts; see contract.RecomputeInput.
 func recomputeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "recompute",

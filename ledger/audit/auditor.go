@@ -39,6 +39,7 @@ type Auditor struct {
 	Apply func(rules.Block)
 
 	finalMax uint64 // size of the largest final checkpoint that a source has in the latest run
+	offered  uint64 // the same among the sources that are not closed
 	resumed  bool   // Run was called before, and has read the copies
 	// compared has the head at which compareShort last found no fault in a source, by the source's position.
 	// It holds for comparedFor only, because a recovery replaces the state.
@@ -46,9 +47,9 @@ type Auditor struct {
 	comparedFor *State
 }
 
-// OfferedFinalSize returns the size of the largest final checkpoint that a source has. Apply may call it, although the
-// checkpoint is verified only at the end of the run.
-func (a *Auditor) OfferedFinalSize() uint64 { return a.finalMax }
+// OfferedFinalSize returns the size of the largest final checkpoint that a source has together with its entries. Apply
+// may call it, although the checkpoint is verified only at the end of the run.
+func (a *Auditor) OfferedFinalSize() uint64 { return a.offered }
 
 // Report is the outcome of an audit.
 type Report struct {
@@ -79,6 +80,8 @@ type SourceReport struct {
 	Unread uint64 `json:"unread,omitempty"`
 	// Err means that the source could not be read to its end. It is a failure of input or output, not a finding.
 	Err error `json:"-"`
+	// Refusal is set if the source is closed, so that only its heads are compared; see ClosableSource.
+	Refusal error `json:"-"`
 
 	heads []*signedHead
 }
@@ -127,7 +130,12 @@ func (a *Auditor) Run(ctx context.Context) (*Report, error) {
 	run.compareExpected()
 	// Ask every source for its heads, then verify the entries, the longest source first.
 	order := run.claims(ctx)
+	var closed []int
 	for _, at := range order {
+		if run.report.Sources[at].Refusal != nil {
+			closed = append(closed, at)
+			continue
+		}
 		run.source(ctx, a.Sources[at], &run.report.Sources[at])
 		run.compareExpected()
 		if err := ctx.Err(); err != nil {
@@ -135,11 +143,18 @@ func (a *Auditor) Run(ctx context.Context) (*Report, error) {
 		}
 	}
 
-	// Check the signed heads against the verified entries, and run the remaining checks on each source.
+	// Check the heads against the verified entries, and run the remaining checks on each source.
+	for _, at := range closed {
+		r := &run.report.Sources[at]
+		if err := run.compareClosed(ctx, a.Sources[at].(ClosableSource), r); err != nil {
+			r.fail("compare", err)
+		}
+	}
 	run.checkpoints(ctx)
 	run.readCopies(ctx)
 	run.compareShort(ctx, order)
 	run.checkAccess(ctx)
+	run.failClosed()
 	// Build the evidence before remembering this run's heads, because evidence may need the earlier heads.
 	run.proveWithRecalled(ctx)
 	run.remember()
@@ -155,7 +170,7 @@ func newRun(a *Auditor) *auditRun {
 	if a.comparedFor != a.State {
 		a.compared, a.comparedFor = map[int]TreeHead{}, a.State
 	}
-	a.finalMax = 0
+	a.finalMax, a.offered = 0, 0
 	base := a.State.base().clone()
 	return &auditRun{
 		Auditor:  a,
@@ -250,6 +265,9 @@ func (a *auditRun) claim(ctx context.Context, source Source, r *SourceReport) er
 	if r.Head, err = source.Head(ctx); err != nil {
 		return err
 	}
+	if closable, ok := source.(ClosableSource); ok {
+		r.Refusal = closable.Refusal(ctx)
+	}
 	a.trees[r.Head.Size] = nil
 	for _, raw := range []struct {
 		note []byte
@@ -266,6 +284,9 @@ func (a *auditRun) claim(ctx context.Context, source Source, r *SourceReport) er
 		a.trees[head.note.Size] = nil
 		if !raw.own {
 			a.finalMax = max(a.finalMax, head.note.Size)
+		}
+		if !raw.own && r.Refusal == nil {
+			a.offered = max(a.offered, head.note.Size)
 		}
 	}
 	return nil
@@ -532,7 +553,7 @@ func (a *auditRun) checkAccess(ctx context.Context) {
 	for i, source := range a.Sources {
 		r := &a.report.Sources[i]
 		guarded, ok := source.(GuardedSource)
-		if !ok || r.Finding != nil || r.Err != nil {
+		if !ok || r.Finding != nil || r.Err != nil || r.Refusal != nil {
 			continue
 		}
 		if err := guarded.CheckAccess(ctx); err != nil {
@@ -543,7 +564,7 @@ func (a *auditRun) checkAccess(ctx context.Context) {
 }
 
 // remember saves, for later audits, the largest valid final checkpoint and the heads that each cosigner signed.
-// Sources with a finding or an error contribute nothing.
+// Sources with a finding or an error contribute nothing, and closed sources contribute no final checkpoint.
 func (a *auditRun) remember() {
 	m := &a.State.memory
 	for i := range a.report.Sources {
@@ -555,7 +576,9 @@ func (a *auditRun) remember() {
 			for _, w := range wordsOf(a.policy(h.note.Size), h.note) {
 				m.remember(w)
 			}
-			if tree := a.trees[h.note.Size]; h.final != nil && tree != nil && (m.final == nil || h.note.Size > m.final.Size) {
+			tree := a.trees[h.note.Size]
+			isVerifiedFinal := h.final != nil && tree != nil && r.Refusal == nil
+			if isVerifiedFinal && (m.final == nil || h.note.Size > m.final.Size) {
 				m.final, m.tree = h.note, tree
 			}
 		}

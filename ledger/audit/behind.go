@@ -27,7 +27,7 @@ func (a *auditRun) compareShort(ctx context.Context, replayed []int) {
 		var isCompared bool
 		var err error
 		if lags && r.Head.Size < a.start.Size {
-			isCompared, err = a.againstHolder(ctx, source, r.Head)
+			isCompared, err = a.againstHolder(ctx, source, r.Head, r.Refusal != nil)
 		} else {
 			isCompared, err = a.againstSaved(ctx, source, r.Head)
 		}
@@ -62,10 +62,10 @@ func (a *auditRun) againstSaved(ctx context.Context, source Source, head TreeHea
 
 // againstHolder compares a head that ends before the last final checkpoint, with the help of a source that has that
 // checkpoint. If no source can help, the failure is in the report of each source that should have.
-func (a *auditRun) againstHolder(ctx context.Context, source Source, head TreeHead) (isCompared bool, _ error) {
+func (a *auditRun) againstHolder(ctx context.Context, source Source, head TreeHead, isClosed bool) (isCompared bool, _ error) {
 	for i, holder := range a.Sources {
 		r := &a.report.Sources[i]
-		if r.Finding != nil || r.Err != nil || r.Head.Size < a.start.Size {
+		if r.Finding != nil || r.Err != nil || r.Refusal != nil || r.Head.Size < a.start.Size {
 			continue
 		}
 
@@ -84,6 +84,8 @@ func (a *auditRun) againstHolder(ctx context.Context, source Source, head TreeHe
 			r.fail("read", err)
 		case root == head.Root:
 			return true, nil
+		case isClosed:
+			return false, closedSourceDiffers(head.Size)
 		default:
 			if a.reference == nil {
 				a.reference = holder

@@ -36,7 +36,7 @@ func CheckHashes(ctx context.Context, source Source, head TreeHead) error {
 func (a *auditRun) readCopies(ctx context.Context) {
 	for i, source := range a.Sources {
 		r := &a.report.Sources[i]
-		if r.Finding != nil || r.Err != nil || a.start.Size == 1 {
+		if r.Finding != nil || r.Err != nil || r.Refusal != nil || a.start.Size == 1 {
 			continue
 		}
 		if _, isCopy := source.(Copy); !isCopy || a.resumed {

@@ -34,11 +34,11 @@ var auditorPackages = []string{
 	"cmd/internal/auditor/auditstore", "cmd/internal/auditor/export", "cmd/internal/auditor/journal",
 	"cmd/internal/auditor/fork", "cmd/internal/auditor/report", "cmd/internal/auditor/tables", "cmd/internal/auditor/tally",
 	"cmd/internal/auditor/witness", "cmd/internal/cellguard", "cmd/internal/collector", "cmd/internal/exit",
-	"cmd/internal/jsonout", "cmd/internal/logqueue", "cmd/internal/settings", "cmd/internal/signatures", "cmd/internal/usage",
+	"cmd/internal/jsonout", "cmd/internal/logqueue", "cmd/internal/nodeprogram", "cmd/internal/settings", "cmd/internal/signatures", "cmd/internal/usage",
 }
 
 // auditorLinesMax bounds the handwritten lines of those packages.
-const auditorLinesMax = 72_500
+const auditorLinesMax = 73_500
 
 // auditorModules are the outside modules that custody-audit may link on Linux.
 var auditorModules = []string{

@@ -9,10 +9,11 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/export"
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
-// ExportNodes exports what the first of some nodes that answers has, under a checkpoint that was verified. Without
-// nodes it asks today's members.
+// ExportNodes exports the ledger of the first of some nodes that answers and admits the caller, under a checkpoint that
+// was verified. Without nodes it asks today's members.
 func ExportNodes(ctx context.Context, p Program, nodes []string, folder string) error {
 	genesis, _, err := p.Access.Genesis()
 	if err != nil {
@@ -22,11 +23,35 @@ func ExportNodes(ctx context.Context, p Program, nodes []string, folder string) 
 	if err != nil {
 		return err
 	}
+	if c, err = admittingClient(ctx, p.Access, c); err != nil {
+		return err
+	}
 	_, note, err := c.Final(ctx)
 	if err != nil {
 		return err
 	}
 	return Export(ctx, p, export.Config{Folder: folder, Genesis: genesis, Note: note, Source: c})
+}
+
+// admittingClient returns the given client, unless the node that answers it refuses the entries. It then returns a
+// client of the first of that client's nodes that gives them, or the refusal.
+func admittingClient(ctx context.Context, access Access, all *client.Client) (*client.Client, error) {
+	refusal := newNodeSource(all, "").CheckAccess(ctx)
+	if !isNotAdmitted(refusal) {
+		return all, refusal
+	}
+	for _, address := range all.Addresses() {
+		one, err := access.ClientOf([]string{address})
+		if err != nil {
+			return nil, err
+		}
+		if err = newNodeSource(one, address).CheckAccess(ctx); err == nil {
+			return one, nil
+		} else if !isNotAdmitted(err) {
+			refusal = err // the node that admits the caller may be the one that is down
+		}
+	}
+	return nil, refusal
 }
 
 // Export writes or extends an export, and prints what it did. A config without a note means that nothing is final yet.

@@ -2,15 +2,18 @@ package auditor
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"time"
 
+	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/merkle"
 	"github.com/custodyledger/custodyledger/node/client"
 )
 
 // newNodeSource returns an audit's source for the one node that c connects to.
-func newNodeSource(c *client.Client, address string) audit.Source {
+func newNodeSource(c *client.Client, address string) *nodeSource {
 	return &nodeSource{client: c, address: address}
 }
 
@@ -26,9 +29,13 @@ type nodeSource struct {
 	size     uint64    // of the last head
 	unread   uint64    // the entry from which the node last failed to give entries; 0 if it gave them
 	admitted time.Time // when CheckAccess last succeeded; zero after any failure
+	wasOpen  bool      // CheckAccess has ever succeeded
 }
 
-var _ audit.GuardedSource = (*nodeSource)(nil)
+var (
+	_ audit.GuardedSource  = (*nodeSource)(nil)
+	_ audit.ClosableSource = (*nodeSource)(nil)
+)
 
 func (s *nodeSource) Name() string { return "node " + s.address }
 
@@ -56,8 +63,26 @@ func (s *nodeSource) CheckAccess(ctx context.Context) error {
 	if err := s.Entries(ctx, 0, 1, discard); err != nil {
 		return err
 	}
-	s.admitted = time.Now()
+	s.admitted, s.wasOpen = time.Now(), true
 	return nil
+}
+
+// Refusal implements audit.ClosableSource. A node that ends the access during a watch does not count as closed,
+// because the watch must raise an alarm.
+func (s *nodeSource) Refusal(ctx context.Context) error {
+	if s.wasOpen {
+		return nil
+	}
+	if err := s.CheckAccess(ctx); isNotAdmitted(err) {
+		return err
+	}
+	return nil // any other failure shows when the audit reads the node
+}
+
+// isNotAdmitted reports whether a node has refused its entries because of who asks for them.
+func isNotAdmitted(err error) bool {
+	refused, ok := errors.AsType[*client.Refused](err)
+	return ok && slices.Contains([]ledger.Reason{client.ReasonNotPermitted, client.ReasonLoginInvalid, client.ReasonReadsClosed}, refused.Reason)
 }
 
 // ConsistencyProof lets an audit compare a lagging source without reading entries.

@@ -24,7 +24,7 @@ type Result struct {
 	Sources    []SourceResult    `json:"sources"`
 	State      string            `json:"state_file,omitempty"`
 	Recoveries anchor.Recoveries `json:"recoveries,omitempty"`
-	Summaries  SummariesResult   `json:"summaries,omitempty"`
+	Summaries  *SummariesResult  `json:"summaries,omitempty"`
 	verdict    Verdict           // empty in a result that was read from a file
 	program    string            // that prints the result
 }
@@ -117,6 +117,9 @@ func (r *Result) Text(w io.Writer) {
 	}
 }
 
+// OnlyCompared says what an audit did with a source of the standing Compared.
+const OnlyCompared = "its association has not admitted you, so only its checkpoints were compared; they agree with the verified ledger"
+
 func (s SourceResult) text(w io.Writer, program string) {
 	switch {
 	case s.Finding != nil && s.Finding.Damaged:
@@ -138,6 +141,9 @@ func (s SourceResult) text(w io.Writer, program string) {
 		return
 	case s.Problem != "":
 		fmt.Fprintf(w, "%s: could not be read: %s\n", s.Name, s.Problem)
+		return
+	case s.Standing == Compared:
+		fmt.Fprintf(w, "%s: %s\n", s.Name, OnlyCompared)
 		return
 	case s.Behind:
 		fmt.Fprintf(w, "%s: %d entries, behind what was verified before\n", s.Name, s.Size)
@@ -226,6 +232,10 @@ func (r *Result) outageHint() string {
 	}
 	if r.State != "" {
 		hint += " What was verified is kept."
+	}
+	isOpen := func(s SourceVerdict) bool { return s.Refusal == nil }
+	if !slices.ContainsFunc(r.verdict.Sources, isOpen) {
+		return hint + " No node admits you. Give your key with --key, and ask an association to admit you as an auditor."
 	}
 	return hint + " Check that the source can be reached (--node), and that the genesis file is its own; then audit again."
 }

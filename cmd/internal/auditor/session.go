@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/auditstore"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
 	"github.com/custodyledger/custodyledger/cmd/internal/exit"
+	"github.com/custodyledger/custodyledger/cmd/internal/nodeprogram"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/checkpoint"
 	"github.com/custodyledger/custodyledger/ledger/merkle/tile"
@@ -29,7 +30,7 @@ type Options struct {
 
 	// PolicyPath and Summaries are for a single audit. The ledger must also hold under that policy file.
 	PolicyPath string
-	Summaries  SummaryCheck // may be nil
+	Summaries  []string // files and declarations with signed summaries, which are computed again; needs an empty State
 }
 
 // GenesisUnderPolicy returns the path of the genesis file in the first export, if the audit has a policy file, and
@@ -39,21 +40,6 @@ func (o Options) GenesisUnderPolicy() string {
 		return ""
 	}
 	return filepath.Join(o.Where.Dirs[0], tile.GenesisPath)
-}
-
-// SummaryCheck compares signed summaries with those that the audited entries give.
-type SummaryCheck interface {
-	// Start is called before an audit that begins at the genesis. Its work ends with ctx.
-	Start(ctx context.Context, replay *audit.Auditor) error
-	// Finish returns the verdict. It writes evidence into a folder unless that is "", and passes a failed write to unsaved.
-	Finish(state *audit.State, folder string, unsaved func(error)) (SummariesResult, error)
-}
-
-// SummariesResult is the verdict of a SummaryCheck.
-type SummariesResult interface {
-	Printable
-	// Verdict returns the error that decides the exit code, or nil.
-	Verdict() error
 }
 
 // Run audits or watches a ledger, and prints the result. Its error decides the exit code.
@@ -117,6 +103,8 @@ type session struct {
 	auditor *audit.Auditor
 	journal *journal.Writer // nil except in a watch with a state file
 
+	summaries *summaryCheck // nil unless options.Summaries names files
+
 	memory         *auditstore.Memory // nil if the audit has a state file, or is to remember nothing
 	recalledFrom   string             // the memory's file, if it had a checkpoint
 	cannotRemember bool               // the last write to the memory failed
@@ -133,10 +121,11 @@ func newSession(p Program, options Options, store *auditstore.Store, auditor *au
 }
 
 func (s *session) auditOnce(ctx context.Context, bars *progress) error {
-	if s.options.Summaries != nil {
+	if len(s.options.Summaries) > 0 {
 		checking, stop := context.WithCancel(ctx)
 		defer stop()
-		if err := s.options.Summaries.Start(checking, s.auditor); err != nil {
+		s.summaries = &summaryCheck{paths: s.options.Summaries}
+		if err := s.summaries.start(checking, s.auditor); err != nil {
 			return err
 		}
 	}
@@ -153,7 +142,7 @@ func (s *session) auditOnce(ctx context.Context, bars *progress) error {
 	err = s.conclude(report)
 	s.noteFork(ctx, report, policyBefore)
 	for _, source := range s.auditor.Sources {
-		if folder, ok := source.(DataFolder); ok && err == nil {
+		if folder, ok := source.(*nodeprogram.DataFolder); ok && err == nil {
 			err = folder.CheckMail()
 		}
 	}
@@ -186,13 +175,13 @@ func (s *session) conclude(report *audit.Report) error {
 		r.State = options.State
 	}
 	var summariesVerdict error
-	if wasRead && options.Summaries != nil {
+	if wasRead && s.summaries != nil {
 		var err error
 		unsaved := func(err error) { s.warnUnsaved("the evidence", err) }
-		if r.Summaries, err = options.Summaries.Finish(state, options.Evidence, unsaved); err != nil {
+		if r.Summaries, err = s.summaries.finish(state, options.Evidence, unsaved); err != nil {
 			return err
 		}
-		summariesVerdict = r.Summaries.Verdict()
+		summariesVerdict = r.Summaries.verdict()
 		r.OK = r.OK && summariesVerdict == nil
 	}
 	if err := s.program.Print(r); err != nil {

@@ -22,6 +22,7 @@ type Standing string
 const (
 	Holding     Standing = "holding"     // the source has the verified checkpoint, and no fault
 	Lagging     Standing = "lagging"     // it ends before a verified checkpoint that another source has, or may have
+	Compared    Standing = "compared"    // it gives the auditor no entries, and its heads agree with the verified ledger
 	Unreachable Standing = "unreachable" // it could not be read to its end
 	Faulty      Standing = "faulty"      // it has a finding
 )
@@ -63,6 +64,8 @@ func Judge(report *audit.Report) Verdict {
 			source.Finding = &audit.Finding{Source: s.Name, Index: falseAnswer.Index, Kind: AnswerContradicts, Message: falseAnswer.Error()}
 		case s.Err != nil:
 			source.Standing = Unreachable
+		case s.Refusal != nil:
+			source.Standing = Compared
 		case s.Behind, report.Final != nil && s.Head.Size < report.Final.Size:
 			source.Standing = Lagging
 		}
@@ -111,7 +114,7 @@ func (v Verdict) Fork(ctx context.Context, sources []audit.Source, genesis []byt
 	var copies []fork.Copy
 	for i, s := range v.Sources {
 		showsNoHistory := s.Finding != nil && (s.Finding.Damaged || s.Finding.Kind == AnswerContradicts || isAboutGenesis(s.Finding))
-		if s.Standing != Unreachable && !showsNoHistory {
+		if s.Standing != Unreachable && s.Standing != Compared && !showsNoHistory {
 			copies = append(copies, fork.Copy{Source: sources[i], Size: s.Head.Size, Finding: s.Finding})
 		}
 	}
@@ -127,6 +130,7 @@ func (v Verdict) Err(faultHint, outageHint string) error {
 		switch {
 		case s.Standing == Faulty:
 			findings = append(findings, s.Finding)
+		case s.Refusal != nil && unread != nil: // an outage says more than the refusal of another node
 		case s.Standing == Unreachable && exit.NewerRules(unread) == nil: // a program that is too old matters most
 			unread = s.Err
 		}

@@ -179,6 +179,7 @@ type watching struct {
 	final      audit.TreeHead    // printed last
 	recoveries int               // printed so far
 	problems   map[string]string // of sources that cannot be read, by name
+	compared   []string          // the sources that were printed as only compared
 	excused    []audit.TreeHead  // the result of excusedHeads at the last search for a recovery
 }
 
@@ -208,6 +209,10 @@ func (v *watching) observe(report *audit.Report) {
 		problem := ""
 		if s.Standing == Unreachable {
 			problem = s.Err.Error()
+		}
+		if s.Standing == Compared && !slices.Contains(v.compared, s.Name) {
+			v.compared = append(v.compared, s.Name)
+			fmt.Fprintf(v.program.Err, "%s: %s\n", s.Name, OnlyCompared)
 		}
 		switch known := v.problems[s.Name]; {
 		case problem != "" && known == "":

@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/custodyledger/custodyledger/cmd/internal/nodeprogram"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/node/client"
@@ -17,17 +18,7 @@ type Where struct {
 	Nodes []string // addresses
 	Dirs  []string // folders of exports
 	Tiles []string // URLs below which servers have tiles
-	Data  []string // data folders of nodes that are not running, which OpenData opens
-
-	OpenData func(path string, id ledger.LedgerID) (DataFolder, error)
-}
-
-// DataFolder is the data folder of a node, as the source of an audit.
-type DataFolder interface {
-	audit.CheckpointSource
-	io.Closer
-	// CheckMail returns an error if the mail in the folder is damaged. An audit of the entries does not read the mail.
-	CheckMail() error
+	Data  []string // data folders of nodes that are not running
 }
 
 func (w Where) namesSources() bool { return len(slices.Concat(w.Nodes, w.Data, w.Dirs, w.Tiles)) > 0 }
@@ -47,7 +38,7 @@ func (w Where) Open(ctx context.Context, access Access, id ledger.LedgerID) (sou
 		}
 	}()
 	for _, folder := range w.Data {
-		source, err := w.OpenData(folder, id)
+		source, err := nodeprogram.OpenDataFolder(folder, id)
 		if err != nil {
 			return nil, closeAll, err
 		}

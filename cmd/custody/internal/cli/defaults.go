@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/custodyledger/custodyledger/cmd/internal/settings"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
@@ -14,7 +15,7 @@ const (
 	GenesisVariable = "CUSTODY_GENESIS"
 	nodeVariable    = "CUSTODY_NODE"
 	keyVariable     = "CUSTODY_KEY"
-	profileVariable = "CUSTODY_PROFILE"
+	profileVariable = settings.ProfileVariable
 )
 
 // globalFlags adds the flags that every command has. What is used where the command

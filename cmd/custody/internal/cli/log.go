@@ -28,8 +28,7 @@ func (f *LogFlags) Add(cmd *cobra.Command) {
 
 // Where returns the sources that the flags and --node name.
 func (f LogFlags) Where(a *App) auditor.Where {
-	openData := func(path string, id ledger.LedgerID) (auditor.DataFolder, error) { return OpenDataFolder(path, id) }
-	return auditor.Where{Nodes: a.Nodes, Dirs: f.Dirs, Tiles: f.Tiles, Data: f.Data, OpenData: openData}
+	return auditor.Where{Nodes: a.Nodes, Dirs: f.Dirs, Tiles: f.Tiles, Data: f.Data}
 }
 
 // Auditor returns this run of custody as the program of an audit.

@@ -98,7 +98,9 @@ type Source struct {
 	StoppedAtFork bool `json:"stopped_at_fork,omitempty"`
 }
 
-func (s Source) holds() bool { return s.Finding == nil && s.Problem == "" }
+func (s Source) holds() bool {
+	return s.Finding == nil && s.Problem == "" && s.Standing != auditor.Compared
+}
 
 // Comparison says how the ledger relates to the checkpoint that the auditor saved earlier.
 type Comparison struct {

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/journal"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/volume"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -69,6 +70,7 @@ type page struct {
 	WatchedFault bool // the journal has a finding
 	SoundSources int  // that were read to their end, and hold
 	IsSound      bool // some source is, and no finding puts its entries in doubt
+	HasCompared  bool // of some source, only the checkpoints were compared
 	NotWatched   time.Duration
 	WatchedShare string
 
@@ -128,6 +130,7 @@ func pageOf(f *Facts, version Version) page {
 			p.SoundSources++
 		}
 	}
+	p.HasCompared = f.Audit.verdict.Has(auditor.Compared)
 	p.HasMemberWithoutNode = slices.ContainsFunc(f.Ledger.Associations, func(a Association) bool { return !a.HasNode })
 	p.MayLackHistory = f.Verdict.Grade == Fault || f.Audit.Recoveries > 0
 	p.IsSound = p.SoundSources > 0 && !f.hasFaultInLedger()

@@ -254,6 +254,8 @@ func sourceText(s Source) string {
 		return fmt.Sprintf("Fault at entry %s: %s.", number(s.Finding.Index), findingText(s.Finding, "this copy"))
 	case s.Standing == auditor.Lagging && s.Problem != "":
 		return count(s.Size, "entry", "entries") + ", fewer than the auditor verified earlier. This copy may only lag behind."
+	case s.Standing == auditor.Compared:
+		return "This association has not admitted the auditor, so only its checkpoints were compared. They agree with the verified ledger."
 	case s.StoppedAtFork:
 		return "This node says that it has stopped, because its ledger contradicts another node's. There may be two histories."
 	case s.Problem != "":

@@ -14,7 +14,6 @@ import (
 func Audit(a *cli.App) *cobra.Command {
 	var options auditor.Options
 	var log cli.LogFlags
-	var summaryPaths []string
 	cmd := &cobra.Command{
 		Use:   "audit [--data DIR] [--dir DIR] [--tiles URL] [--state FILE] [--summaries FILE] [--evidence DIR] [--watch]",
 		Short: "Verify the whole ledger: signatures, rules, chain, tree and final checkpoints",
@@ -25,6 +24,7 @@ associations must have cosigned as the policy of that time asks for, and under t
 head that each node signed by itself. Nothing a node says is trusted.
 
 Without --node, --data, --dir and --tiles the nodes of today's members are audited.
+One node that admits you is enough; of the others, the checkpoints are compared.
 Several sources must hold the same ledger. --data reads the data folder of a node,
 or a copy of it, while no node runs on it; --dir a folder with tiles, as
 'custody export' writes it; --tiles the same from a server.
@@ -67,9 +67,6 @@ Exit code 3: a source could not be read to its end; the others were audited.`,
 			if err := options.Alarms.Check(); err != nil {
 				return cli.Usage(cmd, "%v", err)
 			}
-			if len(summaryPaths) > 0 {
-				options.Summaries = &summaryCheck{paths: summaryPaths}
-			}
 			options.Where = log.Where(a)
 			a.GenesisPath = cmp.Or(a.GenesisPath, options.GenesisUnderPolicy())
 			return auditor.Run(cmd.Context(), a.Auditor(), options)
@@ -81,7 +78,7 @@ Exit code 3: a source could not be read to its end; the others were audited.`,
 	cmd.Flags().StringVar(&options.Evidence, "evidence", "", "`folder` for evidence of what is found; default: audits/evidence in the settings folder")
 	cmd.Flags().BoolVar(&options.Watch, "watch", false, "go on until something does not hold")
 	cmd.Flags().StringVar(&options.PolicyPath, "policy", "", "policy `file` that the ledger is checked against")
-	cmd.Flags().StringArrayVar(&summaryPaths, "summaries", nil, "`file` or declaration with signed summaries to check; may be repeated")
+	cmd.Flags().StringArrayVar(&options.Summaries, "summaries", nil, "`file` or declaration with signed summaries to check; may be repeated")
 	cmd.MarkFlagsMutuallyExclusive("policy", "watch")
 	cmd.MarkFlagsMutuallyExclusive("summaries", "watch")
 	cmd.MarkFlagsMutuallyExclusive("summaries", "state")

@@ -5,11 +5,13 @@ import (
 	"context"
 	"encoding/json"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/export"
+	"github.com/custodyledger/custodyledger/cmd/internal/settings"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/provenancetest"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/suitetest"
@@ -81,8 +83,13 @@ func TestAuditConvictsTheSignersOfAFalseSummary(t *testing.T) {
 	}
 	audit := func(path string) (int, []finding) {
 		var out bytes.Buffer
-		code, stderr := commandLine(t.Context(), t, &out,
-			"audit", "--genesis", write(w.GenesisFile), "--dir", folder, "--summaries", path, "--evidence", t.TempDir(), "-o", "json")
+		args := []string{"audit", "--genesis", write(w.GenesisFile), "--dir", folder, "--summaries", path, "--evidence", t.TempDir(), "-o", "json"}
+		code, stderr := commandLine(t.Context(), t, &out, args...)
+		own := exec.CommandContext(t.Context(), "custody-audit", args...)
+		own.Env = append(os.Environ(), settings.Variable+"="+t.TempDir())
+		if printed, err := own.Output(); own.ProcessState.ExitCode() != code || !bytes.Equal(printed, out.Bytes()) {
+			t.Errorf("custody-audit ends with %v, and custody with %d; they print\n%s\nand\n%s", err, code, printed, &out)
+		}
 		var result struct{ Summaries struct{ False []finding } }
 		if err := json.NewDecoder(&out).Decode(&result); err != nil {
 			t.Fatal(err, stderr)

@@ -9,6 +9,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/export"
+	"github.com/custodyledger/custodyledger/cmd/internal/nodeprogram"
 	"github.com/custodyledger/custodyledger/ledger"
 )
 
@@ -39,7 +40,7 @@ func runExport(ctx context.Context, a *cli.App, folder, data string) error {
 	if err != nil {
 		return err
 	}
-	source, err := cli.OpenDataFolder(data, ledger.GenesisID(genesis))
+	source, err := nodeprogram.OpenDataFolder(data, ledger.GenesisID(genesis))
 	if err != nil {
 		return err
 	}
@@ -54,7 +55,7 @@ func runExport(ctx context.Context, a *cli.App, folder, data string) error {
 }
 
 // numbered gives each entry of a folder with its index.
-type numbered struct{ folder *cli.DataFolder }
+type numbered struct{ folder *nodeprogram.DataFolder }
 
 func (n numbered) Entries(ctx context.Context, from, to uint64, use func(uint64, []byte) error) error {
 	return n.folder.Entries(ctx, from, to, func(entry []byte) error {

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
 	"github.com/custodyledger/custodyledger/cmd/internal/auditor/anchor"
+	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
 	"github.com/custodyledger/custodyledger/cmd/internal/signatures"
 	"github.com/custodyledger/custodyledger/ledger/rules"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
@@ -41,18 +41,18 @@ type summaryResult struct {
 }
 
 type summarizedItem struct {
-	Item       string             `json:"item"`
-	Portion    bool               `json:"portion,omitempty"`
-	Goods      string             `json:"goods"`
-	Origin     string             `json:"origin_in_words"`
-	Treatments string             `json:"treatments_in_words,omitempty"`
-	SignedBy   []string           `json:"signed_by"`
-	At         uint64             `json:"as_of_ms"`
-	CutOff     uint64             `json:"cut_off"`
-	Size       uint64             `json:"size"`
-	Root       string             `json:"root"`
-	Summary    *summary.Summary   `json:"summary"`
-	Body       format.SummaryBody `json:"body"`
+	Item       string              `json:"item"`
+	Portion    bool                `json:"portion,omitempty"`
+	Goods      string              `json:"goods"`
+	Origin     string              `json:"origin_in_words"`
+	Treatments string              `json:"treatments_in_words,omitempty"`
+	SignedBy   []string            `json:"signed_by"`
+	At         uint64              `json:"as_of_ms"`
+	CutOff     uint64              `json:"cut_off"`
+	Size       uint64              `json:"size"`
+	Root       string              `json:"root"`
+	Summary    *summary.Summary    `json:"summary"`
+	Body       jsonout.SummaryBody `json:"body"`
 
 	OriginNotes telling.OriginNotes `json:"origin_notes,omitempty"`
 }
@@ -75,7 +75,7 @@ func verifySummaries(file []byte, trust anchor.Trust, documents checkedFiles) (c
 		item := summarizedItem{
 			Item: s.Item.String(), Portion: s.Portion, Goods: telling.NameOf(s.Body, "") + telling.NatureMark(s.Body.Parts...),
 			Origin: telling.OriginOf(s.Body), Treatments: telling.Treatments(s.Body),
-			At: s.At, CutOff: s.CutOff, Size: s.Size, Root: s.Root.String(), Summary: s.Body, Body: format.BodyOf(s),
+			At: s.At, CutOff: s.CutOff, Size: s.Size, Root: s.Root.String(), Summary: s.Body, Body: jsonout.BodyOf(s),
 			OriginNotes: telling.OriginNotesOf(s.Body),
 		}
 		for _, signature := range s.Signatures {

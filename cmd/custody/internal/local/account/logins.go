@@ -11,10 +11,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/internal/settings"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/contract/login"
@@ -77,14 +77,10 @@ type Nodes struct {
 	MembersAsked time.Time `json:"members_asked,omitzero"`
 }
 
-func nodesPath(folder string, id ledger.LedgerID) string {
-	return filepath.Join(folder, "nodes", hex.EncodeToString(id[:8])+".json")
-}
-
 // LoadNodes gives what SaveNodes stored. It is a hint, so that whatever is wrong with it
 // means that there is none.
 func LoadNodes(folder string, id ledger.LedgerID) (n Nodes) {
-	b, err := os.ReadFile(nodesPath(folder, id))
+	b, err := os.ReadFile(settings.NodesPath(folder, id))
 	if err != nil || json.Unmarshal(b, &n) != nil {
 		return Nodes{}
 	}
@@ -93,17 +89,12 @@ func LoadNodes(folder string, id ledger.LedgerID) (n Nodes) {
 
 // SaveNodes stores where the nodes of a ledger were reached.
 func SaveNodes(folder string, id ledger.LedgerID, n Nodes) error {
-	return saveJSON(nodesPath(folder, id), n)
+	return saveJSON(settings.NodesPath(folder, id), n)
 }
 
-// MembersPath is the file with the newest proof of a ledger's members.
-func MembersPath(folder string, id ledger.LedgerID) string {
-	return strings.TrimSuffix(nodesPath(folder, id), ".json") + ".members"
-}
-
-// SaveMembers writes the file at MembersPath.
+// SaveMembers writes the file at settings.MembersPath.
 func SaveMembers(folder string, id ledger.LedgerID, proof []byte) error {
-	return SaveFile(MembersPath(folder, id), proof)
+	return SaveFile(settings.MembersPath(folder, id), proof)
 }
 
 func saveJSON(path string, value any) error {

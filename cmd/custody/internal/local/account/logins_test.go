@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/internal/settings"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/contract/login"
@@ -69,7 +70,7 @@ func TestNodes(t *testing.T) {
 	if got := LoadNodes(folder, id); got.Answered != "192.0.2.1:7402" || got.Known["node-a"] != got.Answered {
 		t.Errorf("%+v", got)
 	}
-	if err := os.WriteFile(nodesPath(folder, id), []byte("{"), 0o600); err != nil {
+	if err := os.WriteFile(settings.NodesPath(folder, id), []byte("{"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if got := LoadNodes(folder, id); got.Answered != "" {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/cmd/internal/settings"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/telling"
@@ -38,7 +39,7 @@ func (a *Account) MembersOf(genesis []byte) client.Members {
 func (a *Account) storedMembers(genesis []byte) client.Members {
 	var proof []byte
 	if folder, err := a.Home(); err == nil {
-		proof, _ = keyfile.ReadLimited(MembersPath(folder, ledger.GenesisID(genesis)), bundle.BytesMax)
+		proof, _ = keyfile.ReadLimited(settings.MembersPath(folder, ledger.GenesisID(genesis)), bundle.BytesMax)
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -6,7 +6,6 @@ import (
 	"io"
 	"io/fs"
 	"net"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
+	"github.com/custodyledger/custodyledger/cmd/internal/nodeprogram"
 	"github.com/custodyledger/custodyledger/cmd/internal/ownnode"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/selfkept"
@@ -35,21 +35,6 @@ const DatedAhead fault.Code = "dated-ahead"
 
 // NodeFolder, beside a profile's genesis, has the node of a self-kept ledger.
 const NodeFolder = "node"
-
-// NodeProgram returns the path of the custodyd beside this program, or else of the one on PATH.
-func NodeProgram() (string, error) {
-	path, err := os.Executable()
-	if err == nil {
-		path, err = exec.LookPath(filepath.Join(filepath.Dir(path), "custodyd"))
-	}
-	if err != nil {
-		path, err = exec.LookPath("custodyd")
-	}
-	if err != nil {
-		return "", errors.New("this needs the program custodyd, which is missing; install it in the same folder as custody")
-	}
-	return path, nil
-}
 
 // OwnNode is the node of a ledger that this computer keeps. It starts on demand, and stops by itself.
 type OwnNode struct {
@@ -99,7 +84,7 @@ func (n *OwnNode) Dial(ctx context.Context, purpose ownnode.Purpose) (net.Conn, 
 
 // Do starts a step of custodyd on the folder, and returns its outcome. The process may go on after that.
 func (n *OwnNode) Do(ctx context.Context, step string, args ...string) error {
-	program, err := NodeProgram()
+	program, err := nodeprogram.Path()
 	if err != nil {
 		return nodeFault(err)
 	}

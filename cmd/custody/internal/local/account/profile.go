@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
@@ -41,10 +40,10 @@ const HomeVariable = settings.Variable
 const (
 	profileFormat = "custody-profile/v1"
 	profilesDir   = settings.ProfilesFolder
-	chosenFile    = "chosen"
-	genesisFile   = "genesis.json"
-	keyFile       = "key"
-	profileFile   = "profile.json"
+	chosenFile    = settings.ChosenFile
+	genesisFile   = settings.GenesisFile
+	keyFile       = settings.KeyFile
+	profileFile   = settings.ProfileFile
 )
 
 // Profile is one business on this computer.
@@ -85,7 +84,7 @@ func (p *Profile) Discreet(folder string) *Profile {
 }
 
 // ProfileDir returns the folder of a profile, which need not exist.
-func ProfileDir(folder, name string) string { return filepath.Join(folder, profilesDir, name) }
+func ProfileDir(folder, name string) string { return settings.ProfileDir(folder, name) }
 
 var nameForm = lazyregexp.New(`^[\p{L}\p{N}][\p{L}\p{N}._-]*$`)
 
@@ -205,25 +204,14 @@ func ChooseProfile(folder, name string) (*Profile, error) {
 	for i, p := range all {
 		names[i] = p.Name
 	}
+	name, err = settings.ChooseProfile(folder, names, name)
+	if errors.Is(err, settings.ErrSeveralProfiles) {
+		return nil, fault.New(SeveralProfiles, "", "%v", err)
+	}
 	if name == "" {
-		if b, err := os.ReadFile(filepath.Join(folder, chosenFile)); err == nil {
-			name = strings.TrimSpace(string(b))
-		}
-		if len(all) <= 1 || !slices.Contains(names, name) {
-			name = ""
-		}
+		return nil, err
 	}
-	switch at := slices.Index(names, name); {
-	case at >= 0:
-		return all[at], nil
-	case name != "":
-		return nil, fmt.Errorf("there is no profile %q here; there are: %s; choose one of these", name, strings.Join(names, ", "))
-	case len(all) == 0:
-		return nil, nil
-	case len(all) == 1:
-		return all[0], nil
-	}
-	return nil, fault.New(SeveralProfiles, "", "several businesses use this computer: %s", strings.Join(names, ", "))
+	return all[slices.Index(names, name)], nil
 }
 
 // UseProfile has a profile count where none is named.

@@ -1,9 +1,10 @@
-package cli
+package nodeprogram
 
 import (
 	"strings"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/node/contract"
 )
 
@@ -15,8 +16,8 @@ func TestDamagedFolder(t *testing.T) {
 		want  string
 	}{{7, "folder x: entry 7: data-damaged: "}, {-1, "folder x: data-damaged: "}} {
 		err := (&DataFolder{path: "x"}).errorOf(&contract.FolderFault{Damaged: true, Entry: c.entry})
-		if ExitCode(err) != ExitTampered || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("exit code %d, %v; want %q", ExitCode(err), err, c.want)
+		if exit.Code(err) != exit.Tampered || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("exit code %d, %v; want %q", exit.Code(err), err, c.want)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package format
+package jsonout
 
 import (
 	"encoding/binary"
@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 	summaryv1 "github.com/custodyledger/custodyledger/proto/custody/summary/v1"
 )
 
@@ -49,14 +49,17 @@ func (b SummaryBody) MarshalJSON() ([]byte, error) {
 // jsonObject differs from package protojson, which quotes 64-bit numbers and writes enums as constants.
 func jsonObject(m protoreflect.Message) map[string]any {
 	object := map[string]any{}
-	eachValue(m, func(f protoreflect.FieldDescriptor, v protoreflect.Value) {
-		name, value := string(f.Name()), jsonValue(f, v)
-		if f.IsList() {
-			list, _ := object[name].([]any)
-			value = append(list, value)
+	for field, value := range m.Range {
+		if !field.IsList() {
+			object[string(field.Name())] = jsonValue(field, value)
+			continue
 		}
-		object[name] = value
-	})
+		list := make([]any, value.List().Len())
+		for i := range list {
+			list[i] = jsonValue(field, value.List().Get(i))
+		}
+		object[string(field.Name())] = list
+	}
 	return object
 }
 
@@ -65,7 +68,10 @@ func jsonValue(f protoreflect.FieldDescriptor, v protoreflect.Value) any {
 	case protoreflect.MessageKind:
 		return jsonObject(v.Message())
 	case protoreflect.EnumKind:
-		return words.OfNumber(f.Enum(), v.Enum())
+		if known := f.Enum().Values().ByNumber(v.Enum()); known != nil {
+			return vocabulary.Name(known)
+		}
+		return fmt.Sprint(v.Enum())
 	case protoreflect.BytesKind:
 		return hex.EncodeToString(v.Bytes())
 	}

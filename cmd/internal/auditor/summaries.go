@@ -1,4 +1,4 @@
-package audit
+package auditor
 
 import (
 	"bytes"
@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/internal/auditor"
+	"github.com/custodyledger/custodyledger/cmd/internal/exit"
+	"github.com/custodyledger/custodyledger/cmd/internal/jsonout"
+	"github.com/custodyledger/custodyledger/cmd/internal/nodeprogram"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/rules"
@@ -26,16 +26,16 @@ import (
 type summaryCheck struct {
 	paths    []string
 	given    []givenSummary
-	computer *cli.Recomputer
+	computer *nodeprogram.Recomputer
 }
 
-// Start has an auditor, which begins at the genesis, pass its entries on.
-func (c *summaryCheck) Start(ctx context.Context, replay *audit.Auditor) (err error) {
+// start has an auditor, which begins at the genesis, pass its entries on. That work ends with ctx.
+func (c *summaryCheck) start(ctx context.Context, replay *audit.Auditor) (err error) {
 	genesis := replay.State.GenesisFile()
 	if c.given, err = readSummaries(c.paths, genesis); err != nil {
 		return err
 	}
-	if c.computer, err = cli.StartRecomputer(ctx, genesis); err != nil {
+	if c.computer, err = nodeprogram.StartRecomputer(ctx, genesis); err != nil {
 		return err
 	}
 	replay.Apply = func(block rules.Block) {
@@ -45,8 +45,8 @@ func (c *summaryCheck) Start(ctx context.Context, replay *audit.Auditor) (err er
 	return nil
 }
 
-// summariesResult is the verdict on the given summaries.
-type summariesResult struct {
+// SummariesResult is the verdict on the given summaries.
+type SummariesResult struct {
 	Equal int `json:"equal"`
 	// NotChecked counts those that are newer than the audited log, or whose entries a recovery lost.
 	NotChecked int            `json:"not_checked"`
@@ -65,8 +65,8 @@ type falseSummary struct {
 	Computed *summary.Summary `json:"computed,omitempty"`
 	Evidence string           `json:"evidence_file,omitempty"`
 
-	SignedBody   format.SummaryBody `json:"signed_body"`
-	ComputedBody format.SummaryBody `json:"computed_body,omitzero"`
+	SignedBody   jsonout.SummaryBody `json:"signed_body"`
+	ComputedBody jsonout.SummaryBody `json:"computed_body,omitzero"`
 }
 
 var differences = map[string]string{
@@ -75,8 +75,8 @@ var differences = map[string]string{
 	"content":    "the log gives another summary",
 }
 
-// Finish returns the verdict, and writes evidence into a folder unless that is "".
-func (c *summaryCheck) Finish(state *audit.State, folder string, unsaved func(error)) (auditor.SummariesResult, error) {
+// finish returns the verdict. It writes evidence into a folder unless that is "", and passes a failed write to unsaved.
+func (c *summaryCheck) finish(state *audit.State, folder string, unsaved func(error)) (*SummariesResult, error) {
 	checked := slices.DeleteFunc(slices.Clone(c.given), func(s givenSummary) bool { return s.Size > state.Head().Size || s.isLost(state) })
 	var heads []signed.Head
 	for _, s := range checked {
@@ -86,7 +86,7 @@ func (c *summaryCheck) Finish(state *audit.State, folder string, unsaved func(er
 	if err != nil {
 		return nil, err
 	}
-	r := &summariesResult{NotChecked: len(c.given) - len(checked)}
+	r := &SummariesResult{NotChecked: len(c.given) - len(checked)}
 	for i, s := range checked {
 		if bytes.Equal(s.Payload, computed[i].Payload) {
 			r.Equal++
@@ -111,13 +111,13 @@ func (s givenSummary) isLost(state *audit.State) bool {
 
 func (s givenSummary) against(payload []byte) falseSummary {
 	f := falseSummary{File: s.path, Item: s.Item.String(), CutOff: s.CutOff, Size: s.Size, Differs: "goods", Signed: s.Body}
-	f.SignedBody = format.BodyOf(s.Summary)
+	f.SignedBody = jsonout.BodyOf(s.Summary)
 	for _, signature := range s.Signatures {
 		f.SignedBy = append(f.SignedBy, s.members.Policy.Nodes[signature.Node].Association)
 	}
 	if computed, err := signed.Parse(payload); err == nil {
 		f.Computed = computed.Body
-		f.ComputedBody = format.BodyOf(computed)
+		f.ComputedBody = jsonout.BodyOf(computed)
 		f.Differs = "content"
 		if computed.Head != s.Head {
 			f.Differs = "checkpoint"
@@ -149,7 +149,8 @@ func (s givenSummary) keep(folder string, finding falseSummary) (string, error) 
 	return name + signed.Extension, nil
 }
 
-func (r *summariesResult) Text(w io.Writer) {
+// Text prints the verdict for a person.
+func (r *SummariesResult) Text(w io.Writer) {
 	for _, f := range r.False {
 		fmt.Fprintf(w, "%s: false summary of item %s at %d entries: %s\n  signed by %s\n",
 			f.File, f.Item, f.Size, differences[f.Differs], strings.Join(f.SignedBy, ", "))
@@ -162,14 +163,14 @@ func (r *summariesResult) Text(w io.Writer) {
 	fmt.Fprintf(w, "summaries: %d equal to the log's, %d false, %d not checked\n", r.Equal, len(r.False), r.NotChecked)
 }
 
-// Verdict returns the error that decides the exit code.
-func (r *summariesResult) Verdict() error {
+// verdict returns the error that decides the exit code.
+func (r *SummariesResult) verdict() error {
 	switch {
 	case len(r.False) > 0:
-		return &cli.ExitError{Code: cli.ExitTampered, Err: fmt.Errorf("audit: does not hold: false summaries: %d", len(r.False))}
+		return &exit.Error{Code: exit.Tampered, Err: fmt.Errorf("audit: does not hold: false summaries: %d", len(r.False))}
 	case r.NotChecked > 0:
-		return &cli.ExitError{
-			Code: cli.ExitUnreachable, Err: fmt.Errorf("audit: not finished: summaries of entries that the audited log lacks: %d", r.NotChecked),
+		return &exit.Error{
+			Code: exit.Unreachable, Err: fmt.Errorf("audit: not finished: summaries of entries that the audited log lacks: %d", r.NotChecked),
 			Hint: "Audit a newer copy of the ledger. If a recovery lost those entries, ask for new summaries.",
 		}
 	}

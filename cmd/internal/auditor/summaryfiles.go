@@ -1,4 +1,4 @@
-package audit
+package auditor
 
 import (
 	"archive/zip"
@@ -9,12 +9,14 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/paper/declaration"
+	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger/bundle"
 	"github.com/custodyledger/custodyledger/ledger/summary/signed"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
+
+// declarationArchive is the file in a declaration's folder that has the signed summaries (SPEC.md, section 23).
+const declarationArchive = "proof.zip"
 
 // givenSummary is a summary whose signatures hold, and where it is from.
 type givenSummary struct {
@@ -37,7 +39,7 @@ func readSummaries(paths []string, genesis []byte) (list []givenSummary, err err
 			if errors.Is(err, signed.ErrVersion) {
 				return err
 			} else if err != nil {
-				return &cli.ExitError{Code: cli.ExitTampered, Err: err, Hint: "No quorum of this ledger signed that file, so it is no evidence against a node."}
+				return &exit.Error{Code: exit.Tampered, Err: err, Hint: "No quorum of this ledger signed that file, so it is no evidence against a node."}
 			}
 			proof, _, err := signed.SplitFile(file)
 			for _, s := range report.Summaries {
@@ -57,7 +59,7 @@ func readSummaries(paths []string, genesis []byte) (list []givenSummary, err err
 
 func eachSummaryFile(path string, use func([]byte) error) error {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		path = filepath.Join(path, declaration.ArchiveFile)
+		path = filepath.Join(path, declarationArchive)
 	}
 	archive, err := zip.OpenReader(path)
 	if err != nil {

@@ -1,4 +1,4 @@
-package cli
+package nodeprogram
 
 import (
 	"bytes"
@@ -25,7 +25,7 @@ type Recomputer struct {
 func StartRecomputer(ctx context.Context, genesis []byte) (*Recomputer, error) {
 	run, err := command(ctx, "recompute")
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("--summaries: %w", err)
 	}
 	input, err := run.StdinPipe()
 	if err != nil {
@@ -66,7 +66,7 @@ func (r *Recomputer) Finish(heads []signed.Head) (results []contract.Recomputed,
 		err = gob.NewDecoder(&r.output).Decode(&results)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("custodyd did not compute the summaries (%w: %s); check that it is of the same release as custody",
+		return nil, fmt.Errorf("custodyd did not compute the summaries (%w: %s); check that it is of the same release as this program",
 			err, bytes.TrimSpace(r.stderr.Bytes()))
 	}
 	return results, nil

@@ -1,4 +1,4 @@
-package format
+package jsonout
 
 import (
 	"encoding/json"

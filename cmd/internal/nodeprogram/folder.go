@@ -1,4 +1,4 @@
-package cli
+package nodeprogram
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"sync"
 
+	"github.com/custodyledger/custodyledger/cmd/internal/exit"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/audit"
 	"github.com/custodyledger/custodyledger/node/contract"
@@ -44,7 +45,7 @@ func OpenDataFolder(path string, id ledger.LedgerID) (*DataFolder, error) {
 	f := &DataFolder{path: path, process: process, input: input, questions: gob.NewEncoder(input), answers: gob.NewDecoder(output)}
 	switch {
 	case f.answers.Decode(&f.FolderSummary) != nil:
-		err = fmt.Errorf("%s did not read %s; install custody and custodyd of the same release", process.Path, path)
+		err = fmt.Errorf("%s did not read %s; install the custodyd of the same release as this program", process.Path, path)
 	case f.Fault != nil:
 		err = f.errorOf(f.Fault)
 	case f.Ledger != id:
@@ -116,7 +117,7 @@ func (f *DataFolder) errorOf(fault *contract.FolderFault) error {
 	case !fault.Damaged:
 		return fmt.Errorf("%s: %s", f.path, fault.Message)
 	case fault.Entry < 0:
-		return &ExitError{Code: ExitTampered, Err: fmt.Errorf("%s: %s: %s", f.Name(), dataDamaged, fault.Message)}
+		return &exit.Error{Code: exit.Tampered, Err: fmt.Errorf("%s: %s: %s", f.Name(), dataDamaged, fault.Message)}
 	}
-	return &ExitError{Code: ExitTampered, Err: &audit.Finding{Source: f.Name(), Index: uint64(fault.Entry), Kind: dataDamaged, Message: fault.Message, Damaged: true}}
+	return &exit.Error{Code: exit.Tampered, Err: &audit.Finding{Source: f.Name(), Index: uint64(fault.Entry), Kind: dataDamaged, Message: fault.Message, Damaged: true}}
 }
