@@ -16,6 +16,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Join is a business that has keys and is not known to be admitted. Its steps are Prepare, SheetShown, Send and
@@ -31,6 +32,7 @@ type JoinStatus struct {
 	Admitted    bool
 	Name        string
 	Party       ledger.PartyID
+	Role        custodyv1.Role
 	Association string
 	Words       string // to read to the association; set once the request is sent
 	Profile     string
@@ -69,6 +71,7 @@ func (j *Join) Status() *JoinStatus {
 	p := j.pending
 	return &JoinStatus{
 		Name: p.request.LegalName.Value, Party: p.request.Party, Association: p.association(), Profile: p.Profile, SheetFile: p.Sheet,
+		Role: p.request.Admit.GetRole(),
 	}
 }
 

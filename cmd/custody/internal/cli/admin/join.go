@@ -195,6 +195,7 @@ func continueJoin(a *cli.App, j *enroll.Join, f joinFlags) error {
 	result.State = "admitted"
 	result.NoRules = noRulesNotice(a)
 	result.several = status.OtherProfiles
+	result.isAuditor = status.Role == custodyv1.Role_ROLE_AUDITOR
 	if s, err := a.Shop(); err == nil { // its backup at the end also publishes the mail key, which a first shipment needs
 		result.mayCarry = s.WaitingProfiles(&a.Account) != nil
 	}
@@ -246,6 +247,7 @@ type joined struct {
 	NoRules     string `json:"no_rules,omitempty"`
 	several     bool
 	mayCarry    bool
+	isAuditor   bool
 }
 
 func (r *joined) Text(w io.Writer) {
@@ -253,6 +255,10 @@ func (r *joined) Text(w io.Writer) {
 		fmt.Fprintf(w, "%s is admitted by %s. Your party id is %s.\n", r.Name, r.Association, r.Party)
 		if r.several {
 			fmt.Fprintf(w, "Several businesses use this computer; 'custody profile use %s' has commands act for this one.\n", r.Profile)
+		}
+		if r.isAuditor {
+			fmt.Fprintln(w, "Next: 'custody-audit audit' verifies the ledger.")
+			return
 		}
 		if r.mayCarry {
 			fmt.Fprintln(w, "Next: 'custody join --carry' brings the stock that you recorded on your own.")
