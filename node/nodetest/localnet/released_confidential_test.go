@@ -25,7 +25,7 @@ func releasedConfidential(t *testing.T, commit string) {
 	r.openGovernanceKeys(n)
 	n.voteForNewestRules()
 	r.answerRequest("requests/origin-request-example-stones.xlsx", "Namibia")
-	r.custody("import", "requests/origin-request-example-stones.xlsx", shop)
+	r.custody("import", "requests/origin-request-example-stones.xlsx", "--accept=unread-text", shop) // that release had other instructions
 	r.contains(r.custody("show", "S-2", shop), "Namibia")
 	r.custody("sell", "R-1", "--wait", "final", shop)
 

@@ -40,7 +40,7 @@ func releasedPilot(t *testing.T, commit string, fromBackup bool) {
 
 	// The supplier returns the release's workbook.
 	r.answerRequest("requests/origin-request-example-stones.xlsx", "Namibia")
-	r.custody("import", "requests/origin-request-example-stones.xlsx", shop)
+	r.custody("import", "requests/origin-request-example-stones.xlsx", "--accept=unread-text", shop) // that release had other instructions
 	r.contains(r.custody("show", "S-2", shop), "Namibia")
 
 	// The owner gets the waiting letter, and its invoice completes the waiting sale.
