@@ -45,7 +45,7 @@ func packText(text []byte, separator string) (rows packedRows, err error) {
 		}
 	}
 	size := extent{quotas: new(newQuotas(len(text)))}
-	for row := range textRows(text, separator) {
+	for row := range textRows(withoutPadding(text, separator), separator) {
 		filled := 0
 		for at, cell := range row.Cells {
 			if cell == "" {
@@ -71,6 +71,32 @@ func packText(text []byte, separator string) (rows packedRows, err error) {
 		rows[i].width = min(rows[i].width, size.width+1)
 	}
 	return rows, nil
+}
+
+// withoutPadding spares the parser the empty columns that Excel may save. It shortens each line that ends with more
+// than ColumnsMax separators, and all by the same count, so that their widths can still be compared.
+func withoutPadding(text []byte, separator string) []byte {
+	padding := func(line []byte) (length int) {
+		line = bytes.TrimRight(line, "\r\n")
+		if length = len(line) - len(bytes.TrimRight(line, separator)); length <= ColumnsMax*len(separator) {
+			return 0
+		}
+		return length
+	}
+	least := len(text) + 1
+	for line := range bytes.Lines(text) {
+		least = min(least, cmp.Or(padding(line), least))
+	}
+	if least > len(text) {
+		return text
+	}
+	var short []byte
+	for line := range bytes.Lines(text) {
+		end := len(bytes.TrimRight(line, "\r\n"))
+		surplus := max(min(padding(line), least)-len(separator), 0)
+		short = append(append(short, line[:end-surplus]...), line[end:]...)
+	}
+	return short
 }
 
 // findSeparator gives the separator under which most headers are known.
