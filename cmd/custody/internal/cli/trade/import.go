@@ -74,9 +74,10 @@ A script can give each part of the table of columns with --answer:
 Any of these, apart from unnamed-metal, confirms the columns. A cell that cannot be
 read then makes its row doubtful; otherwise it makes a bad line. Further answers are
 sources=private for mines and producers, uncounted=skip for rows without a quantity,
-and variants=skip for variations that share one quantity. In -o json, "questions" must
-be answered and "causes" may stay open. A correction of a group of materials in a
---mapping file holds only for the first list that is imported with it.
+variants=skip for variations that share one quantity, and round=yes for amounts with a
+third decimal. In -o json, "questions" must be answered and "causes" may stay open. A
+correction of a group of materials in a --mapping file holds only for the first list
+that is imported with it.
 
 Where --record allows both a delivery and a correction, a row is a delivery. Name the
 row, as in P-6=correction, to correct a quantity or a row with another invoice, to
@@ -85,9 +86,9 @@ A correction also applies its row's new price and stock number. --record sale re
 goods that are gone or fewer as sold today, without customer or price; name them by
 stock number or item id to sell only some, or say P-6=nothing to keep them.
 --update reweigh takes up to 0.01 ct or 0.5 %. A list with one invoice is compared
-only with that invoice's goods. No lot counts as smaller by such a list. Nothing is
-reported as gone if more than twice as many items as a list has rows are missing;
-the JSON says partial_list.
+only with that invoice's goods. Nothing is reported as gone if more than twice as many
+items as a list has rows are missing. The JSON then says partial_list, as it does for
+one invoice among several, and no lot counts as smaller.
 
 Limits of a file: 2,000 columns, 250,000 rows, 10 million cells, and 128 KB in a cell.
 A stock number has up to 256 bytes, and a supplier, customer, invoice or header up to

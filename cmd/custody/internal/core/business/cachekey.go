@@ -29,7 +29,7 @@ var ProgramID = sync.OnceValue(func() string {
 	return ""
 })
 
-// Digest returns a short hash of the printed form of values, for use as a cache key.
+// Digest returns a short hash of the printed form of values. The private book stores some, so it must not change.
 func Digest(values ...any) string {
 	return fmt.Sprintf("%.12x", sha256.Sum256(fmt.Appendln(nil, values...)))
 }

@@ -100,7 +100,16 @@ func (all *Deliveries) Items(product ledger.ItemID) []ledger.ItemID {
 	return items
 }
 
-var partSuffixes = lazyregexp.New(`^(\.\d+)*$`)
+var (
+	partSuffix   = lazyregexp.New(`\.\d+$`)
+	partSuffixes = lazyregexp.New(`^(\.\d+)*$`)
+)
+
+// CutPartSuffix divides a stock number such as C-1.2 into that of the whole, C-1, and the suffix, which may be empty.
+func CutPartSuffix(stock string) (whole, suffix string) {
+	suffix = partSuffix.FindString(stock)
+	return strings.TrimSuffix(stock, suffix), suffix
+}
 
 // IsNumberOf reports whether a stock number is a product's, or that of a piece taken out of it, such as C-1.2.
 func IsNumberOf(stock, product string) bool {

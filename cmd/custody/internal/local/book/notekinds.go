@@ -189,8 +189,8 @@ const (
 	ImportedOrder FeatureNote[OrderLineID] = "imported order" // till.orderRecord
 	// OrderInstallment is a payment of an order file, which a later export may leave out.
 	OrderInstallment FeatureNote[OrderLineID] = "order installment" // till.installment
-	// MeansOfWord is the means of payment that the business has given for a word in its order files.
-	MeansOfWord NoteKind[Digest, string] = "means of word"
+	// OrderAnswer is what the business has answered about a means of payment, a column or a time zone of its order files.
+	OrderAnswer NoteKind[Digest, string] = "order answer"
 )
 
 // Goods that went to a business outside the ledger, by the event of their release.

@@ -26,18 +26,31 @@ import (
 // Means lists the means of payment.
 var Means = []string{"cash", "card", "transfer", "cheque", "financing", "trade-in", "voucher", "crypto", "other"}
 
+// StoredMeans returns a typed means of payment as the book stores it. The result may be none of Means.
+func StoredMeans(word string) string {
+	if word = strings.ToLower(word); word == "check" {
+		return "cheque"
+	}
+	return word
+}
+
+// ShownMeans returns one of Means as people read it.
+func ShownMeans(means string) string {
+	if means == "cheque" {
+		return "check"
+	}
+	return means
+}
+
 // ParsePayment reads a means of payment and, before or after it, an amount if it is a part: "cash 500EUR".
 func ParsePayment(text string) (p book.Payment, err error) {
 	fields := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || r == ':' || r == '=' })
-	if at := slices.IndexFunc(fields, func(word string) bool { return strings.EqualFold(word, "check") }); at >= 0 {
-		fields[at] = "cheque" // as it is stored
-	}
-	at := slices.IndexFunc(fields, func(word string) bool { return slices.Contains(Means, strings.ToLower(word)) })
+	at := slices.IndexFunc(fields, func(word string) bool { return slices.Contains(Means, StoredMeans(word)) })
 	if at < 0 {
 		return p, fmt.Errorf("%.40q names no means of payment: expected %s, as in 'cash 500EUR'",
 			text, telling.List(words.Nearest(text, Means), "or"))
 	}
-	p.Means = strings.ToLower(fields[at])
+	p.Means = StoredMeans(fields[at])
 	p.Amount, err = ParseAmount(strings.Join(slices.Delete(fields, at, at+1), " "))
 	return p, err
 }

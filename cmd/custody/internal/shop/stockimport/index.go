@@ -14,7 +14,6 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/stocklist/readout"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/format"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -296,8 +295,6 @@ func (x *index) reference(identity string, n uint32) ledger.Reference {
 	return client.Reference(x.secret, identity)
 }
 
-var partSuffix = lazyregexp.New(`\.\d+$`)
-
 // isPart reports whether an item was split off another.
 func (x *index) isPart(k *known) bool { return x.splits.LotOf(k.ID) != k.ID }
 
@@ -339,10 +336,12 @@ func (x *index) numbered(row *readout.Row, list *stocklist.List) (exact, similar
 	if bars := x.bySerial.find(serialAsStock(row.Stock, row.Register)); bars != nil {
 		return slices.DeleteFunc(slices.Clone(bars), func(k *known) bool { return !k.isBarOf(row) }), nil
 	}
+	_, listedSuffix := book.CutPartSuffix(row.Stock)
 	for _, k := range x.byStock.find(stockKey(row.Stock)) {
+		_, suffix := book.CutPartSuffix(k.Stock)
 		if k.Stock == row.Stock {
 			exact = append(exact, k)
-		} else if partSuffix.FindString(k.Stock) == partSuffix.FindString(row.Stock) || !x.isPart(k) { // C-11 is no spelling of C-1.1
+		} else if suffix == listedSuffix || !x.isPart(k) { // C-11 is no spelling of C-1.1
 			similar = append(similar, k)
 		}
 	}

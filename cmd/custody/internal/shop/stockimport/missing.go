@@ -77,7 +77,7 @@ const goneForEachRow = 2
 // findMissing sets Gone or GoneUnknown, and Fewer. It sets Partial if the list is plainly not the whole stock.
 func (p *Plan) findMissing(b *book.Book, layouts map[string]bool) error {
 	gone := p.findGone(layouts)
-	mayHaveFewer := func(c *Change) bool { return c.mayHaveFewer() && !p.Partial && p.invoice == invoice{} }
+	mayHaveFewer := func(c *Change) bool { return c.mayHaveFewer() && !p.Partial && p.answersFor(c) }
 	if gone == nil && !slices.ContainsFunc(p.Changed, mayHaveFewer) {
 		return nil
 	}
@@ -146,12 +146,12 @@ func isInShop(v *custodyv1.ItemView, party ledger.PartyID) bool {
 
 // findGone returns the items in stock that earlier lists of this kind had. An invoice answers only for its own goods.
 func (p *Plan) findGone(layouts map[string]bool) (gone []*known) {
-	grown, isListedUncut := p.grownParcels(), p.index.listedUncut()
+	isListedAsBefore := p.listedAsBefore()
 	for _, k := range p.index.items {
 		mayBeMounting := k.lot != nil && p.setStones != nil
 		switch {
 		case k.claimed || k.State != book.InStock || k.Layout == "" || !layouts[k.Layout]:
-		case mayBeMounting, isListedUncut[k], p.index.isListedInParcel(k, grown):
+		case mayBeMounting, isListedAsBefore[k]:
 		case p.invoice != invoice{} && !k.invoice().is(p.invoice):
 			p.Partial = true
 		default:
@@ -165,14 +165,20 @@ func (p *Plan) findGone(layouts map[string]bool) (gone []*known) {
 	return gone
 }
 
-// listedUncut returns the stones whose row still describes what they were cut from.
-func (x *index) listedUncut() map[*known]bool {
-	found := map[*known]bool{}
-	for _, k := range x.items {
-		if k.claimed && k.State == book.Left {
-			for _, made := range x.madeOf[k.ID] {
+// listedAsBefore returns the stones that a row may still describe as what they were cut from, or still count with the
+// parcel that they were part of.
+func (p *Plan) listedAsBefore() map[*known]bool {
+	found, grown := map[*known]bool{}, p.grownParcels()
+	isListedThoughLeft := func(k *known) bool { return k.claimed && k.State == book.Left }
+	mayCountMore := func(parcel *known) bool { return isListedThoughLeft(parcel) || grown[parcel.stockKey] }
+	for _, k := range p.index.items {
+		if isListedThoughLeft(k) {
+			for _, made := range p.index.madeOf[k.ID] {
 				found[made] = true
 			}
+		}
+		if !k.claimed && k.lot == nil && slices.ContainsFunc(p.index.earlierParcels(k), mayCountMore) {
+			found[k] = true
 		}
 	}
 	return found
@@ -189,11 +195,10 @@ func (p *Plan) grownParcels() map[string]bool {
 	return grown
 }
 
-// isListedInParcel reports whether a row may still count the stones with the parcel that they were part of.
-func (x *index) isListedInParcel(k *known, grown map[string]bool) bool {
-	return k.lot == nil && slices.ContainsFunc(x.earlierParcels(k), func(parcel *known) bool {
-		return parcel.claimed && parcel.State == book.Left || grown[parcel.stockKey]
-	})
+// answersFor reports whether the list counts all goods of a row. A list with one invoice counts only that invoice's goods.
+func (p *Plan) answersFor(c *Change) bool {
+	isOfOtherInvoice := func(k *known) bool { return !k.invoice().is(p.invoice) }
+	return p.invoice == invoice{} || !isOfOtherInvoice(c.match.item) && !slices.ContainsFunc(c.stock, isOfOtherInvoice)
 }
 
 // mayHaveFewer reports whether a row counts the goods in stock, and has fewer. With another supplier or invoice, it may

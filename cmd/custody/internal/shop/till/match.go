@@ -136,8 +136,6 @@ type orderMatcher struct {
 
 type orderSKU struct{ order, sku string }
 
-var partSuffix = lazyregexp.New(`\.\d+$`)
-
 func (s *Service) newOrderMatcher(file *orderfile.File, answers []Answer) (*orderMatcher, error) {
 	m := &orderMatcher{
 		Service: s, records: map[string][]orderRecord{}, trades: map[ledger.ItemID][]book.Trade{},
@@ -205,7 +203,7 @@ func (s *Service) newOrderMatcher(file *orderfile.File, answers []Answer) (*orde
 		m.soldAs[i.Stock] = append(m.soldAs[i.Stock], i.ID)
 		_, isSplitOff := splits[i.ID]
 		isPart := isSplitOff || m.deliveries.IsRestocked(i.ID)
-		if whole := partSuffix.ReplaceAllString(i.Stock, ""); whole != i.Stock && isPart {
+		if whole, suffix := book.CutPartSuffix(i.Stock); suffix != "" && isPart {
 			m.soldAs[whole] = append(m.soldAs[whole], i.ID)
 		}
 		return nil
@@ -314,8 +312,10 @@ func (st *skuState) add(sku string, l *stock.Item, trades []book.Trade, since ar
 		}
 		st.sales = append(st.sales, sale)
 	}
+	whole, _ := book.CutPartSuffix(l.Stock)
+	isPieceOfLot := pieces && whole == sku
 	switch {
-	case l.Stock != sku && (!pieces || partSuffix.ReplaceAllString(l.Stock, "") != sku): // it has a new number
+	case l.Stock != sku && !isPieceOfLot: // it has a new number
 	case l.State == stock.Gone:
 	case l.State != stock.InStock:
 		st.absent = "it is " + l.Status()
@@ -363,7 +363,9 @@ func (m *orderMatcher) match(ctx context.Context, l *OrderLine) error {
 	switch {
 	case err != nil:
 		return err
-	case l.from.Kind == orderfile.Reversed:
+	case st.known && l.from.UnknownZone != "": // without its day, the line cannot even be compared with the book
+		st.ask(l, questionsOf(l.from)...)
+	case l.from.Kind == orderfile.Reversed && l.from.UnknownZone == "":
 		m.matchReversal(st, l)
 	case !st.known:
 		l.set(OrderUnknownSKU, "%s", st.absent)

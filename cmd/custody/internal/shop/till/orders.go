@@ -122,7 +122,11 @@ func (l *OrderLine) What() string {
 
 // Details has the status, the means of payment and the country of delivery, if the file states them.
 func (l *OrderLine) Details() string {
-	payment := words.After("paid by ", strings.ReplaceAll(telling.List(l.PaidBy, "and"), "cheque", "check"))
+	var means []string
+	for _, stored := range l.PaidBy {
+		means = append(means, retail.ShownMeans(stored))
+	}
+	payment := words.After("paid by ", telling.List(means, "and"))
 	if l.OnAccount {
 		payment = words.Join(", ", payment, "on account")
 	}
@@ -209,10 +213,11 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 	}
 	options.Country = country
 	syncErr := s.core.SyncBook(ctx) // another computer may have answered a question
-	var answerNotes []book.Note
-	if options.Answer, answerNotes, err = s.fileAnswers(answers); err != nil {
+	known, err := s.newFileAnswers(answers)
+	if err != nil {
 		return nil, err
 	}
+	options.Answer = known.answer
 	file, err := orderfile.Read(content, options)
 	if err != nil {
 		return nil, err
@@ -246,7 +251,7 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 			l.checkSkippedPayments()
 		}
 	}
-	o.notes, o.Questions = append(answerNotes, m.notes...), openQuestions(o.Lines)
+	o.notes, o.Questions = append(known.notes, m.notes...), openQuestions(o.Lines)
 	if err := m.checkVanished(); err != nil {
 		return nil, err
 	}

@@ -93,7 +93,7 @@ func (l *OrderLine) check(format string, args ...any) {
 
 // rememberInstallments notes the payments of a line that were not made together with its sale.
 func (m *orderMatcher) rememberInstallments(l *OrderLine) {
-	if len(l.from.Asks) > 0 {
+	if len(l.from.Asks) > 0 || l.from.UnknownZone != "" {
 		return
 	}
 	for t, cents := range l.tenders() {

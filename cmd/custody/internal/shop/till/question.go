@@ -1,17 +1,12 @@
 package till
 
 import (
-	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/retail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/till/orderfile"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
@@ -23,6 +18,9 @@ const (
 	AskDecimal     fault.Code = "order-decimal-mark"
 	AskAmount      fault.Code = "order-total-disagrees"
 	AskPayment     fault.Code = "order-unknown-payment"
+	AskColumn      fault.Code = "order-unread-column"
+	AskZone        fault.Code = "order-unknown-zone"
+	AskRound       fault.Code = "order-third-decimal"
 )
 
 // Answer settles a question for all lines of a file that have no answer yet.
@@ -80,69 +78,13 @@ var (
 		Choices: []Choice{{"amount=total", "For the total"}, {"amount=price", "For the price less the discount"}},
 		reason:  "its total is not its price less its discount",
 	}
-	questions = []*Question{numberQuestion, refundedQuestion, earlyQuestion, decimalQuestion, amountQuestion}
+	roundQuestion = &Question{
+		Code: AskRound, Text: "Some amounts have a third decimal, and your book keeps two. Shall they be rounded?",
+		Choices: []Choice{{"round=yes", "Round them, so 14.505 is 14.51"}},
+		reason:  "an amount has a third decimal, and your book keeps two",
+	}
+	questions = []*Question{numberQuestion, refundedQuestion, earlyQuestion, decimalQuestion, amountQuestion, roundQuestion}
 )
-
-// paymentPrefix begins an answer about a means of payment, as in payment:twint=transfer.
-const paymentPrefix = string(orderfile.AskPayment) + ":"
-
-var paymentAnswers = append(slices.Clone(retail.Means), parse.Unpaid)
-
-// questionOf words a question of the file.
-func questionOf(asked orderfile.Question) *Question {
-	switch asked.Topic {
-	case orderfile.AskDecimal:
-		return decimalQuestion
-	case orderfile.AskAmount:
-		return amountQuestion
-	}
-	q := &Question{
-		Code: AskPayment, Text: fmt.Sprintf("Which means of payment is %q? Your book keeps the answer.", asked.Word),
-		reason: fmt.Sprintf("the means of payment %q is not known", asked.Word),
-	}
-	for _, means := range paymentAnswers {
-		label := map[string]string{"cheque": "check", parse.Unpaid: "not paid yet"}[means]
-		q.Choices = append(q.Choices, Choice{Answer(paymentPrefix + asked.Word + "=" + means), telling.Capital(cmp.Or(label, means))})
-	}
-	return q
-}
-
-// payment returns the word and the means of an answer about a means of payment.
-func (a Answer) payment() (word, means string, isPayment bool) {
-	rest, isPayment := strings.CutPrefix(string(a), paymentPrefix)
-	word, means, _ = strings.CutLast(rest, "=")
-	if means == "check" {
-		means = "cheque" // as it is stored
-	}
-	return orderfile.MeansWord(word), means, isPayment
-}
-
-// fileAnswers returns the answers to the questions of a file, and the notes that keep those about means of payment.
-// An answer that is given now outranks one that the book has kept.
-func (s *Service) fileAnswers(answers []Answer) (_ func(orderfile.Question) string, notes []book.Note, _ error) {
-	kept, err := book.MeansOfWord.All(s.book)
-	if err != nil {
-		return nil, nil, err
-	}
-	// A till may put a customer's name beside the means, so the book gets only a digest.
-	digest := func(word string) string { return fmt.Sprintf("%.12x", sha256.Sum256([]byte(word))) }
-	given := map[orderfile.Topic]string{}
-	for _, answer := range answers {
-		if word, means, isPayment := answer.payment(); !isPayment {
-			topic, value, _ := strings.Cut(string(answer), "=")
-			given[orderfile.Topic(topic)] = value
-		} else if kept[digest(word)] != means {
-			kept[digest(word)] = means
-			notes = append(notes, book.MeansOfWord.Note(digest(word), means))
-		}
-	}
-	return func(q orderfile.Question) string {
-		if q.Topic == orderfile.AskPayment {
-			return kept[digest(q.Word)]
-		}
-		return given[q.Topic]
-	}, notes, nil
-}
 
 func (q *Question) offers(answer Answer) bool {
 	return slices.ContainsFunc(q.Choices, func(c Choice) bool { return c.Answer == answer })
@@ -156,14 +98,11 @@ func checkAnswers(answers []Answer) error {
 			offered = append(offered, string(c.Answer))
 		}
 	}
-	offered = append(offered, paymentPrefix+"WORD=MEANS")
+	offered = append(offered, "payment:WORD=MEANS", "column:HEADER=MEANING", "zone:NAME=ZONE")
 	for _, answer := range answers {
-		if word, means, isPayment := answer.payment(); isPayment {
-			if named, isWhole := parse.Means(word); isWhole && len(named) == 1 && named[0] != means {
-				return fault.New(fault.Invalid, "answer", "%.40q always means %s; give that means another name in your till", word, named[0])
-			}
-			if !slices.Contains(paymentAnswers, means) {
-				return fault.New(fault.Invalid, "answer", "%.60q: expected %s after the equals sign", answer, telling.List(paymentAnswers, "or"))
+		if q, value := answer.parse(); isKept(q.Topic) {
+			if err := checkKeptAnswer(q, value); err != nil {
+				return err
 			}
 			continue
 		}
@@ -231,11 +170,7 @@ func (st *skuState) ask(l *OrderLine, asked ...*Question) {
 func (st *skuState) askAboutMoney(l *OrderLine) (isOpen bool) {
 	mayLackMoney := l.Outcome == OrderToSell || l.waitsFor != nil || l.Outcome == OrderDone && l.from.Itemized
 	if len(l.from.Asks) > 0 && mayLackMoney {
-		asked := l.waitsFor
-		for _, q := range l.from.Asks {
-			asked = append(asked, questionOf(q))
-		}
-		st.ask(l, asked...)
+		st.ask(l, append(l.waitsFor, questionsOf(l.from)...)...)
 	}
 	return len(l.from.Asks) > 0
 }

@@ -243,6 +243,17 @@ func (s store) sellsMissing(list string) stockimport.ImportResult {
 
 func (s store) salesCount() int { return len(Must(s.Fresh().Book.Trades(book.Sales))) }
 
+func TestListWithOneInvoiceOffersTheSaleOfASmallerLot(t *testing.T) {
+	s := newStore(t)
+	const header = "SKU,Name,Metal,Supplier,Invoice,Qty\n"
+	const row = "C-1,Box chain,14K gold,Example Makers,4411,"
+	s.imports(header + row + "8\n")
+	WantEqual(t, "missing", s.missing(header+row+"5\n"), "[C-1 Box chain: 3 of 8 pieces]")
+	s.sellsMissing(header + row + "5\n")
+	WantEqual(t, "missing after the sale", s.missing(header+row+"5\n"), "[]")
+	WantEqual(t, "missing by another invoice", s.missing(header+"C-1,Box chain,14K gold,Example Makers,4412,2\n"), "[]")
+}
+
 func TestMissingGoodsAreSoldOnceAndByChoice(t *testing.T) {
 	suitetest.NeedLong(t)
 	s := newStore(t)

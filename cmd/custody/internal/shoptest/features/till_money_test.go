@@ -29,6 +29,23 @@ func TestUnknownMeansIsAskedOnceAndKept(t *testing.T) {
 	WantEqual(t, "the sale on account", sales["3"], "2026-03-02 7000 USD unpaid")
 }
 
+func TestUnreadColumnAndUnknownZoneAreAskedOnceAndKept(t *testing.T) {
+	s := newStore(t)
+	s.imports("SKU,Name,Metal,Qty\nC-1,Chain,14K gold,9\n")
+	file := func(receipt, price string) string {
+		return "receipt,date,Time Zone,SKU,quantity," + price + ",Goodwill,payment\n" + receipt + ",2026-03-02 12:00,Pacific Time,C-1,1,100,5,Check\n"
+	}
+	o := wantOrders(s.Shop, t, file("1", "price"), "C-1 needs-person", till.RecordEarly)
+	WantEqual(t, "questions", fmt.Sprint(o.Questions[0].Code, " ", o.Questions[1].Code), "order-unknown-zone order-unread-column")
+	o = wantOrders(s.Shop, t, file("1", "price"), "C-1 sold", till.RecordEarly, o.Questions[0].Choices[0].Answer, "column:goodwill=discount")
+	WantEqual(t, "details", o.Lines[0].Details(), "paid by check")
+	wantOrders(s.Shop, t, file("2", "price"), "C-1 sold", till.RecordEarly)
+	WantEqual(t, "the kept answers", s.salesByInvoice()["2"], "2026-03-02 9500 USD cheque")
+
+	// Another column of prices may have the discount taken off already.
+	wantQuestion(t, wantOrders(s.Shop, t, file("3", "total"), "C-1 needs-person", till.RecordEarly), till.AskColumn, 1)
+}
+
 func TestOtherPriceOfARecordedLineIsListed(t *testing.T) {
 	s := newStore(t)
 	s.imports("SKU,Name,Metal,Qty\nC-1,Chain,14K gold,9\n")
@@ -80,8 +97,11 @@ func newMadeUpTill(random *rand.Rand) madeUpTill {
 		layout:   anyOf(random, time.RFC3339, "2006-01-02 15:04:05 -0700", "02.01.2006 15:04 -07:00", "Jan 2, 2006 3:04 PM -0700"),
 	}
 	m.ownMeans = fmt.Sprintf("Cashfree%c%c", 'a'+random.IntN(26), 'a'+random.IntN(26))
+	if m.discount == "Markdown" { // the book keeps the answer about a header
+		m.discount += " " + m.ownMeans
+	}
 	m.hasThirdPlace = m.currency == "KWD" || m.currency == "BHD" || random.IntN(8) == 0
-	m.hasTotal = m.discount == "Markdown" || random.IntN(2) == 0 // nothing else shows a discount under an unknown header
+	m.hasTotal = random.IntN(2) == 0
 	return m
 }
 
@@ -151,6 +171,7 @@ func TestOrderFilesGiveExactlyTheirSales(t *testing.T) {
 		Must(0, writer.WriteAll(rows))
 
 		trueAnswers := []till.Answer{till.RecordEarly, "amount=total", till.Answer("payment:" + m.ownMeans + "=transfer"), "decimal=point"}
+		trueAnswers = append(trueAnswers, till.Answer("column:"+m.discount+"=discount"))
 		if m.isDecimalComma {
 			trueAnswers[3] = "decimal=comma"
 		}

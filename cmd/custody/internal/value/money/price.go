@@ -39,6 +39,17 @@ func (u Unit) size() uint64 {
 	return 1
 }
 
+// CountIn returns how often the unit is in some goods. It is 0 for a unit of weight if the weight is not known.
+func (u Unit) CountIn(pieces uint32, micrograms uint64) float64 {
+	switch u {
+	case PerCarat, PerGram:
+		return float64(micrograms) / float64(u.size())
+	case Each:
+		return float64(max(pieces, 1))
+	}
+	return 1
+}
+
 // Price is an amount of a currency for a Unit, or free text from a book or a released script, which has no amount.
 // The zero value is no price. A price keeps its text, whose hash may be on the ledger; == compares that text.
 type Price struct {

@@ -3,6 +3,7 @@ package parse
 import (
 	"cmp"
 	"errors"
+	"math"
 	"slices"
 	"strings"
 
@@ -19,7 +20,17 @@ type PriceCell struct {
 	// IsRounded says that the cell has a fraction of a cent.
 	IsRounded bool
 
+	exactCents        float64
 	hasUsualThousands bool // it is like 4,500, and nothing has proved what the mark means
+}
+
+// Times multiplies a rate by a quantity, and rounds only the product.
+func (m PriceCell) Times(quantity float64) PriceCell {
+	const noise = 0.01 // of binary floating point, as in 0.07000000000000001
+	m.exactCents *= quantity
+	rounded := math.Round(min(m.exactCents, 1<<53))
+	m.Cents, m.IsRounded = uint64(rounded), math.Abs(m.exactCents-rounded) > noise
+	return m
 }
 
 // In these currencies, 4.500 may well be four and a half.
@@ -107,8 +118,8 @@ func Price(text string, style Style) (m PriceCell, err error) {
 			m.Sign, m.PerCarat = sign, true
 		}
 	}
-	cents, isExact, err := scaled(number, style, 100)
-	m.Cents, m.IsRounded = cents, !isExact
+	m.exactCents, err = product(number, style, 100)
+	m = m.Times(1)
 	if style.IsUsual {
 		_, strictErr := plain(number, Style{})
 		m.hasUsualThousands = errors.Is(strictErr, ErrAmbiguous)

@@ -167,16 +167,25 @@ func plain(number string, style Style) (string, error) {
 
 // scaled gives a number times a factor. exact tells that this is a whole number but for the
 // noise of binary floating point, as in 0.07000000000000001.
-func scaled(number string, style Style, factor float64) (product uint64, exact bool, err error) {
-	text, err := plain(number, style)
+func scaled(number string, style Style, factor float64) (_ uint64, exact bool, _ error) {
+	value, err := product(number, style, factor)
 	if err != nil {
 		return 0, false, err
 	}
+	return uint64(math.Round(value)), math.Abs(value-math.Round(value)) <= value*1e-7, nil
+}
+
+// product is like scaled, but does not round.
+func product(number string, style Style, factor float64) (float64, error) {
+	text, err := plain(number, style)
+	if err != nil {
+		return 0, err
+	}
 	value, err := strconv.ParseFloat(text, 64)
 	if value *= factor; err != nil || value > 1<<53 {
-		return 0, false, errNumber
+		return 0, errNumber
 	}
-	return uint64(math.Round(value)), math.Abs(value-math.Round(value)) <= value*1e-7, nil
+	return value, nil
 }
 
 var microgramsPer = map[string]float64{"ct": MicrogramsPerCarat, "pt": MicrogramsPerCarat / 100, "g": 1e6, "momme": 3.75e6}

@@ -49,6 +49,7 @@ const (
 	KeyPearls    = "pearls"    // the nature of kinds of pearl that are usually cultured
 	KeyPrice     = "price"     // total or per-carat
 	KeyCost      = "cost"      // of loose stones: total, per-carat or each
+	KeyRound     = "round"     // yes, for amounts with more decimals than the book keeps
 	KeyQuantity  = "quantity"  // whether the weight is of all or of each
 	KeyUnit      = "unit"      // of weights
 	KeyWeight    = "weight"    // the header of the column of weights
@@ -109,7 +110,7 @@ func (a Answers) Validate() error {
 		KeyNature: append(slices.Clone(natures), UnknownAnswer), KeyHeading: natures, KeyMaterial: words.All[custodyv1.Material](),
 		KeyAcquired: words.All[custodyv1.Acquisition](), KeyBasis: words.All[custodyv1.MassBasis](),
 		KeyPrice: {"total", "per-carat"}, KeyQuantity: {"all", "each"}, KeyParcels: {"all", "each"}, KeyUnit: slices.Concat(WeightUnits, GoodsUnits[1:]),
-		KeyCost:  CostChoices,
+		KeyCost: CostChoices, KeyRound: {"yes"},
 		KeyStage: AskStage.Choices, KeyOwner: OwnerChoices, KeyPearls: PearlChoices, KeySpecies: nil, KeyTreatment: nil,
 		KeyCurrency: nil, KeyLab: nil, KeySeparator: nil, KeyEncoding: nil, KeySheet: nil, KeyWeight: nil,
 		KeyCount: nil, KeyUncounted: AskUncounted.Choices, KeyVariants: AskVariants.Choices, KeyUnnamedMetal: nil, KeyUnderPlating: nil,

@@ -20,7 +20,10 @@ type amount struct {
 }
 
 // money reads the amount in a column of a row. One that cannot be read makes the line unclear.
-func (r *reader) money(l *Line, row record, c column) amount {
+func (r *reader) money(l *Line, row record, c column) amount { return r.moneyTimes(l, row, c, 1) }
+
+// moneyTimes is like money for the price of one piece, which it multiplies before it rounds.
+func (r *reader) moneyTimes(l *Line, row record, c column, pieces uint32) amount {
 	text := r.cell(row, c)
 	if text == "" {
 		return amount{}
@@ -35,6 +38,7 @@ func (r *reader) money(l *Line, row record, c column) amount {
 		l.unclear("%.40q is no amount of money", text)
 		return amount{}
 	}
+	cell = cell.Times(float64(pieces))
 	a := amount{cents: cell.Cents, isNegative: isNegative && cell.Cents > 0}
 	codes, contradicting := parse.CommonCurrencies(cell.Sign, l.namedCurrency, r.unit(c).currency)
 	switch {
@@ -51,10 +55,17 @@ func (r *reader) money(l *Line, row record, c column) amount {
 	if l.Currency != "" && a.currency != l.Currency && a.cents > 0 {
 		l.unclear("%.40q is not in %s, as its price is", text, l.Currency)
 	}
-	if cell.IsRounded && parse.HasThreeDecimals(a.currency) {
-		l.Check = "its amounts are rounded, because your book keeps two decimals"
+	if cell.IsRounded {
+		r.askToRound(l, a.currency)
 	}
 	return a
+}
+
+// askToRound holds back a line with an amount that lies between two hundredths, if its currency has such coins.
+func (r *reader) askToRound(l *Line, currency string) {
+	if q := (Question{Topic: AskRound}); parse.HasThreeDecimals(currency) && r.answer(q) == "" {
+		l.ask(q)
+	}
 }
 
 // firstMoney reads the first amount in a column of an order's rows.
@@ -73,14 +84,15 @@ func (r *reader) price(l *Line, row record, c column) {
 	if l.namedCurrency != "" && parse.Currencies(l.namedCurrency) == nil {
 		l.unclear("%.20q is no currency", l.namedCurrency)
 	}
-	a := r.money(l, row, c)
+	pieces := uint32(1)
+	if c == colUnitPrice {
+		pieces = l.Quantity
+	}
+	a := r.moneyTimes(l, row, c, pieces)
 	if a.isNegative {
 		l.unclear("the price is negative but the quantity is not, so the file does not say whether the piece came back")
 	}
 	l.Cents, l.Currency = a.cents, a.currency
-	if c == colUnitPrice {
-		l.Cents *= uint64(l.Quantity)
-	}
 	if l.Cents > centsMax {
 		l.Cents = 0
 		l.unclear("the price is too large")
@@ -105,6 +117,9 @@ func (r *reader) part(l *Line, row record, c column, whole uint64) uint64 {
 		l.unclear("the %s %.20q may be a percentage or a fraction; write it with a percent sign", c, text)
 	} else if err != nil {
 		l.unclear("%.20q is no %s: expected %v", text, c, err)
+	}
+	if whole*permyriad%10_000 != 0 {
+		r.askToRound(l, l.Currency)
 	}
 	return (whole*permyriad + 5_000) / 10_000
 }
@@ -145,6 +160,8 @@ type figures struct {
 	gross      uint64 // price times quantity
 	discounted uint64 // less the row's own discount
 	tax        uint64
+	// isProven says that a total agrees with the price, or that the shop has said that the total is right.
+	isProven bool
 }
 
 // compareTotals holds the prices of a receipt's sales against a column of totals, which may be those of the rows or
@@ -161,8 +178,10 @@ func (r *reader) compareTotals(lines []Line, rows []record, all []figures, c col
 		if r.isHeaded(c, "subtotal") { // it may be before discounts
 			fitting = append(fitting, f.gross)
 		}
-		isCompared := l.Kind == Sale && r.cell(row, colUnitPrice) != "" && r.cell(row, c) != ""
+		hasOtherPrice := r.cell(row, colUnitPrice) != "" || c == colTotal && r.isNet(row)
+		isCompared := l.Kind == Sale && hasOtherPrice && r.cell(row, c) != ""
 		agrees[i] = !isCompared || isNearOne(stated[i], fitting, uint64(l.Quantity))
+		all[i].isProven = f.isProven || isCompared && agrees[i] && r.isAfterDiscounts(c)
 		if isCompared && all[i].tax == 0 && isNearOne(stated[i], []uint64{l.Cents}, uint64(l.Quantity)) {
 			l.Cents = stated[i] // the price of one piece is rounded
 		}
@@ -178,7 +197,11 @@ func (r *reader) compareTotals(lines []Line, rows []record, all []figures, c col
 		fitting = append(fitting, gross)
 	}
 	isExchange := slices.ContainsFunc(lines, func(l Line) bool { return l.Kind == Return }) // the file need not price what came back
-	if mayBeOfReceipt && (isExchange || isNearOne(stated[0], fitting, pieces)) {
+	fitsReceipt := isNearOne(stated[0], fitting, pieces)
+	if mayBeOfReceipt && (isExchange || fitsReceipt) {
+		for i := range all {
+			all[i].isProven = all[i].isProven || fitsReceipt && r.isAfterDiscounts(c)
+		}
 		return
 	}
 
@@ -193,7 +216,7 @@ func (r *reader) compareTotals(lines []Line, rows []record, all []figures, c col
 		case c == colTotal && r.cell(rows[i], colTax) != "":
 			l.unclear("its total of %s may or may not include the tax; record the sale yourself", money.Decimal(stated[i]))
 		default:
-			l.Cents = stated[i]
+			l.Cents, all[i].isProven = stated[i], true
 		}
 	}
 }

@@ -106,8 +106,8 @@ var (
 	otherStatusHeader = lazyregexp.New(`tax|stock|ship|fulfil|deliver|customer|product|sync|export|mail|date`)
 )
 
-// chooseOrderColumns applies the file's profile, and then the user's choices.
-func (t *table) chooseOrderColumns(choices []string) error {
+// chooseOrderColumns applies the file's profile, then the user's choices, and then the answers about further columns.
+func (t *table) chooseOrderColumns(o Options) error {
 	t.profile = platform.FindOrders(t.keys)
 	for meaning, keys := range t.profile.Columns {
 		t.useFirst(column(meaning), keys)
@@ -115,72 +115,121 @@ func (t *table) chooseOrderColumns(choices []string) error {
 	for _, meaning := range t.profile.Unused {
 		delete(t.columns, column(meaning))
 	}
-	var ignored []int
-	for _, choice := range choices {
-		name, header, found := strings.Cut(choice, "=")
-		names := append(slices.Sorted(maps.Keys(orderColumns)), colIgnore)
-		n := slices.IndexFunc(names, func(c column) bool { return parse.Key(string(c)) == parse.Key(name) })
-		if !found || n < 0 {
-			return fault.New(fault.Invalid, "column", "%.60q: expected a meaning and a header, as in status=Stage; the meanings are %s",
-				choice, strings.Trim(fmt.Sprintf("%q", names), "[]"))
-		}
-		at := slices.Index(t.header.Cells, strings.TrimSpace(header))
-		if at < 0 && keyOf(header) != "" {
-			at = slices.Index(t.keys, keyOf(header))
-		}
-		if at < 0 {
-			return fault.New(fault.Invalid, "column", "the file has no column %.60q; write its header as it is in the file", header)
-		}
-		if t.units[at].isPercent && slices.Contains(amountColumns, names[n]) && !slices.Contains(rateColumns, names[n]) {
-			return fault.New(fault.Invalid, "column", "%.60q has percentages, and the %s is an amount; name another column", header, names[n])
-		}
-		maps.DeleteFunc(t.columns, func(_ column, used int) bool { return used == at })
-		if slices.Contains(priceColumns, names[n]) { // no other may outrank it
-			delete(t.columns, colUnitPrice)
-			delete(t.columns, colNet)
-		}
-		if names[n] == colIgnore {
-			ignored = append(ignored, at)
-		} else {
-			t.columns[names[n]] = at
+	isKnownExport := t.profile.Name != ""
+	if !isKnownExport && t.leavesDiscountsOpen() { // the shop is asked about them
+		delete(t.columns, colDiscount)
+		if !t.headed("itemtotal") { // see orderDiscount
+			delete(t.columns, colOrderOff)
 		}
 	}
+	var ignored []int
+	for _, choice := range o.Columns {
+		meaning, at, err := t.parseChoice(choice)
+		if err != nil {
+			return err
+		}
+		dropped, err := t.choose(meaning, at)
+		if err != nil {
+			return err
+		}
+		ignored = append(ignored, dropped...)
+	}
+	unused := t.watchUnused(ignored)
+	if isKnownExport {
+		return nil
+	}
+	return t.applyColumnAnswers(unused, o.answer)
+}
+
+// parseChoice reads MEANING=HEADER.
+func (t *table) parseChoice(choice string) (meaning column, at int, _ error) {
+	name, header, found := strings.Cut(choice, "=")
+	names := append(slices.Sorted(maps.Keys(orderColumns)), colIgnore)
+	n := slices.IndexFunc(names, func(c column) bool { return parse.Key(string(c)) == parse.Key(name) })
+	if !found || n < 0 {
+		return "", 0, fault.New(fault.Invalid, "column", "%.60q: expected a meaning and a header, as in status=Stage; the meanings are %s",
+			choice, strings.Trim(fmt.Sprintf("%q", names), "[]"))
+	}
+	at = slices.Index(t.header.Cells, strings.TrimSpace(header))
+	if at < 0 && keyOf(header) != "" {
+		at = slices.Index(t.keys, keyOf(header))
+	}
+	if at < 0 {
+		return "", 0, fault.New(fault.Invalid, "column", "the file has no column %.60q; write its header as it is in the file", header)
+	}
+	return names[n], at, nil
+}
+
+// choose gives a column the meaning that the user has named. It returns the columns that the user has thereby ruled out.
+func (t *table) choose(meaning column, at int) (ignored []int, _ error) {
+	takesNoRate := slices.Contains(amountColumns, meaning) && !slices.Contains(rateColumns, meaning)
+	if t.units[at].isPercent && takesNoRate {
+		return nil, fault.New(fault.Invalid, "column", "%.60q has percentages, and the %s is an amount; name another column",
+			t.header.Cells[at], meaning)
+	}
+	maps.DeleteFunc(t.columns, func(_ column, used int) bool { return used == at })
+	if meaning == colIgnore {
+		return []int{at}, nil
+	}
+	if meaning == colDiscount && t.leavesDiscountsOpen() {
+		t.addDeduction(at)
+		return nil, nil
+	}
+	if slices.Contains(priceColumns, meaning) { // no other may outrank it
+		for _, c := range []column{colUnitPrice, colNet, meaning} {
+			if t.has(c) {
+				ignored = append(ignored, t.columns[c])
+				delete(t.columns, c)
+			}
+		}
+		t.isTotalChosen = meaning != colUnitPrice
+	}
+	t.columns[meaning] = at
+	return ignored, nil
+}
+
+// watchUnused finds the further columns of statuses. It watches the other columns without a meaning, and returns them.
+func (t *table) watchUnused(ignored []int) (unused []int) {
 	t.statuses = []column{colStatus}
 	used := slices.AppendSeq(ignored, maps.Values(t.columns))
 	for at, key := range t.keys {
-		switch {
-		case slices.Contains(used, at) || t.profile.OrderTotals:
-		case statusHeader.MatchString(key) && !otherStatusHeader.MatchString(key) && len(t.statuses) < statusesMax:
-			c := colStatus
-			if t.has(c) {
-				c = column(fmt.Sprint(colStatus, " ", len(t.statuses)+1))
-				t.statuses = append(t.statuses, c)
-			}
-			t.columns[c] = at
-		case t.profile.Name == "" && !t.hasPrice() && priceHeader.MatchString(key):
-			return fault.New(fault.Invalid, "column", "no column is read as the price, and %.60[1]q may have it; "+
-				"name that column, as in price=%.60[1]s for one piece, total=%.60[1]s for the line, or ignore=%.60[1]s", t.header.Cells[at])
-		default:
-			t.watched = append(t.watched, newWatch(at, key))
-			if t.profile.Name == "" && !t.has(colNet) && !t.has(colTotal) && (discountHeader.MatchString(key) || !otherNumberHeader.MatchString(key)) {
-				t.mayHaveMoney = append(t.mayHaveMoney, at)
-			}
+		if slices.Contains(used, at) || t.profile.OrderTotals {
+			continue
 		}
+		isStatusOfSale := statusHeader.MatchString(key) && !otherStatusHeader.MatchString(key)
+		if !isStatusOfSale || len(t.statuses) == statusesMax {
+			t.watched = append(t.watched, newWatch(at, key))
+			unused = append(unused, at)
+			continue
+		}
+		c := colStatus
+		if t.has(c) {
+			c = column(fmt.Sprint(colStatus, " ", len(t.statuses)+1))
+			t.statuses = append(t.statuses, c)
+		}
+		t.columns[c] = at
 	}
-	return nil
+	return unused
 }
 
 const statusesMax = 8
 
-// These match the keys of unused columns that may decide what goods were sold for. Such a column gets no meaning by a guess.
-var (
-	priceHeader    = lazyregexp.New(`price|total|amount|preis|gesamt|betrag|prix|montant|precio|importe|prezzo|prijs|bedrag`)
-	discountHeader = lazyregexp.New(`^disc|discount|markdown|promo|coupon|rebate|^offpct$|tradein|allowance|redeem|tocustomer|` +
-		`rabat|nachlass|remise|descuento|desconto|sconto|korting`)
-	// otherNumberHeader matches those that are known to have other numbers.
-	otherNumberHeader = lazyregexp.New(`cost|margin|profit|commission|fee|ship|tip|weight|wt$|carat|^ct|gram|size|length|purity|fineness|point|stock|` +
-		`(no|nr|num|number|id|code|ref)$|phone|zip|year|date|time|msrp|rrp|list`)
-)
+// isAfterDiscounts reports whether a column has what goods were sold for. A subtotal or an amount may be before discounts.
+func (t *table) isAfterDiscounts(c column) bool {
+	return t.has(c) && (t.isTotalChosen || !t.isHeaded(c, "subtotal", "itemtotal", "amount"))
+}
+
+// leavesDiscountsOpen reports whether the file's only prices may be before or after its discounts.
+func (t *table) leavesDiscountsOpen() bool {
+	isSettled := t.has(colUnitPrice) || t.isAfterDiscounts(colNet) || t.isAfterDiscounts(colTotal)
+	return t.hasPrice() && !isSettled
+}
+
+func (t *table) addDeduction(at int) {
+	c := column(fmt.Sprint("deduction ", len(t.deductions)+1))
+	t.deductions = append(t.deductions, c)
+	t.columns[c] = at
+}
 
 var (
 	priceColumns  = []column{colUnitPrice, colNet, colTotal}

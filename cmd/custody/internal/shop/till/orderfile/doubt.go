@@ -101,8 +101,8 @@ func statusInText(text string) (s status) {
 		s = statusUnpaid
 	}
 	for i, word := range all {
-		if found := statusOfWord(word); found > s && (i == 0 || !negation.MatchString(all[i-1])) {
-			s = found
+		if isDenied := i > 0 && negation.MatchString(all[i-1]); !isDenied {
+			s = max(s, statusOfWord(word))
 		}
 	}
 	return s
@@ -166,48 +166,24 @@ func (r *reader) applyDoubts(l *Line, row, head record) {
 		add(statusInText(r.cell(row, colMeans)), colMeans)
 	}
 	add(statusInText(r.cell(row, colRowType)), colRowType)
-	if !saleEvent.MatchString(r.word(row, colRowType)) && r.statusOf(r.cell(row, colRowType)) != statusCompleted {
+	isKnownType := saleEvent.MatchString(r.word(row, colRowType)) || r.statusOf(r.cell(row, colRowType)) == statusCompleted
+	if !isKnownType {
 		add(statusUnknown, colRowType)
 	}
 	for _, d := range doubts {
-		if l.Kind == Sale && d.status != 0 || l.Kind == Return && d.status == statusVoid {
+		isDoubtfulSale := l.Kind == Sale && d.status != 0
+		isVoidReturn := l.Kind == Return && d.status == statusVoid
+		if isDoubtfulSale || isVoidReturn {
 			l.unclear("%s", d.reason)
-		}
-	}
-}
-
-// numbersMax bounds the unread numbers that are kept of one row.
-const numbersMax = 20
-
-// unreadCents returns the size of an amount or a percentage, or 0 for any other cell.
-func unreadCents(text string) uint64 {
-	if !strings.ContainsAny(text, "123456789") {
-		return 0
-	}
-	number, _ := parse.CutMinus(strings.TrimSuffix(text, "%"))
-	cell, _ := parse.Price(number, parse.Style{Decimal: parse.Point | parse.Comma})
-	return cell.Cents
-}
-
-var wholeNumber = lazyregexp.New(`^\d+$`)
-
-// holdUnreadMoney holds back a sale if a column that is not read may have its true price, or a discount. A whole number
-// may be anything, so it counts only under such a header, a little below the price, or beside a payment without a price.
-func (r *reader) holdUnreadMoney(l *Line, row, head record) {
-	for _, c := range slices.Concat(row.numbers, head.numbers) {
-		cents := unreadCents(c.text)
-		mayBePrice := cents < l.Cents && 2*cents >= l.Cents || !r.hasPrice() && r.has(colMeans)
-		mayBeMoney := mayBePrice || !wholeNumber.MatchString(c.text) && cents != l.Cents || discountHeader.MatchString(r.keys[c.at])
-		if l.Kind == Sale && mayBeMoney {
-			l.unclear("its column %.40q says %.40q, and is not read; name the column as the price, the total or the discount, or as one to ignore",
-				r.header.Cells[c.at], c.text)
 		}
 	}
 }
 
 // holdUnpaid holds back the sales of a receipt without payment rows whose columns do not show it as paid in full.
 func (r *reader) holdUnpaid(lines []Line, rows []record) {
-	if r.headed("linetype") || r.hasPrice() && sum(lines) == 0 {
+	hasPaymentRows := r.headed("linetype")
+	isFree := r.hasPrice() && sum(lines) == 0
+	if hasPaymentRows || isFree {
 		return
 	}
 	exchange := slices.ContainsFunc(lines, func(l Line) bool { return l.Kind == Return })
@@ -222,20 +198,29 @@ func (r *reader) holdUnpaid(lines []Line, rows []record) {
 			}
 		}
 		first := r.first(rows, c)
-		short := c == colPaid && first != "1" && paid > 0 && paid < sum(lines) && !exchange
+		isAmount := paid > 0 && first != "1" // which means yes
+		isShort := isAmount && paid < sum(lines) && !exchange
 		for i, row := range rows {
 			text := r.cell(row, c)
 			if text == "" || paid > 0 {
 				text = first
 			}
-			means, _ := parse.Means(text)
-			namesPayment := means != nil && !slices.Contains(means, "other") && !slices.Contains(means, parse.Unpaid)
-			unpaid := short || isNo(text) || statusInType(text) != 0 && !namesPayment || strings.HasPrefix(parse.Key(text), "part")
-			if l := &lines[i]; l.Kind == Sale && unpaid && (text != "" || !l.Completed) {
+			l := &lines[i]
+			isOnlyLeftEmpty := text == "" && l.Completed
+			isUnpaid := isShort || deniesPayment(text)
+			if l.Kind == Sale && isUnpaid && !isOnlyLeftEmpty {
 				l.unclear("%s", r.newDoubt(statusUnpaid, r.columns[c], text).reason)
 			}
 		}
 	}
+}
+
+// deniesPayment reports whether a cell that should show a payment shows none, or only a part.
+func deniesPayment(text string) bool {
+	means, _ := parse.Means(text)
+	namesPayment := means != nil && !slices.Contains(means, "other") && !slices.Contains(means, parse.Unpaid)
+	namesOpenStatus := statusInType(text) != 0 && !namesPayment
+	return isNo(text) || namesOpenStatus || strings.HasPrefix(parse.Key(text), "part")
 }
 
 // checkDelivered holds back a sale if another column says that its quantity is not the number of pieces that left.

@@ -28,47 +28,63 @@ func (c moneyCase) file() string {
 var moneyCases = []moneyCase{
 	{"KW", "price", "14.500", "", "asks decimal"},
 	{"KW", "price", `"14,500"`, "", "asks decimal"},
-	{"KW", "price", "14.500", "point", "14.50 KWD"},
+	{"KW", "price", "14.500", "decimal=point", "14.50 KWD"},
 	{"KW", "price", "14.500|0.750", "", "14.50 KWD|0.75 KWD"},
-	{"KW", "price", "14.505", "point", "14.51 KWD, to check"},
+	{"KW", "price", "14.505", "decimal=point", "asks round"},
+	{"KW", "price", "14.505", "decimal=point round=yes", "14.51 KWD"},
+	{"KW", "price", "90000.005", "", "asks round"},
+	{"KW", "price,Discount %", "14.50,15", "", "asks round"},
 	{"US", "price", "19.990", "", "asks decimal"},
 	{"US", "price,currency", `"14,500",KWD`, "", "asks decimal"},
 	{"US", "price", `"14,500"`, "", "14500 USD"},
-	{"DE", "price", "14.500", "comma", "14500 EUR"},
+	{"DE", "price", "14.500", "decimal=comma", "14500 EUR"},
 	{"US", "price €", "50", "", "50 EUR"},
 	{"US", "price,currency", "€50,USD", "", "unclear"},
 
 	{"US", "price,Discount (%)", "5000,20", "", "4000 USD"},
 	{"US", "price,Discount", "5000,12.5%", "", "4375 USD"},
 	{"US", "price,Discount %", "5000,0.2", "", "unclear"},
-	{"US", "price,Order discount %", "5000,20", "", "unclear"},
+	{"US", "price,Order discount %", "5000,20", "", "asks column Order discount %"},
 	{"US", "price,Discount,Line total", "5000,20,4000", "", "asks amount"},
 	{"US", "price,Markdown,Line total", "5000,1000,4000", "", "asks amount"},
-	{"US", "price,Markdown,Line total", "5000,1000,4000", "total", "4000 USD"},
-	{"US", "price,Line total", "5000,5400", "price", "5000 USD"},
+	{"US", "price,Markdown,Line total", "5000,1000,4000", "amount=total", "4000 USD"},
+	{"US", "price,Line total", "5000,5400", "amount=price", "5000 USD"},
 	{"US", "price,Tax %,Total,payment", "5000,8,5400,cash", "", "5000 USD, cash 5400"},
-	{"US", "price,Disc.", "5,|1000,10%", "", "5 USD|unclear"},
-	{"US", "price,Loyalty", "100,-10.00", "", "unclear"},
-	{"US", "price,Trade-in cost", "100,40", "", "unclear"},
-	{"US", "price,Old gold allowance", "100,40", "", "unclear"},
-	{"US", "price,Points redeemed value", "100,5", "", "unclear"},
-	{"US", "price,Cost to customer", "100,85", "", "unclear"},
-	{"US", "price,Sold for", "100,85", "", "unclear"},
-	{"US", "Takings,payment", "85,cash", "", "unclear"},
-	{"US", "price,Cost,Weight,Clerk", "100,60.00,3.25,12", "", "100 USD"},
+	{"US", "price,Disc.", "5,|1000,10%", "", "5 USD|asks column Disc."},
+	{"US", "price,Loyalty", "100,-10.00|100,0.00", "", "asks column Loyalty|100 USD"},
+	{"US", "price,Goodwill", "100,5", "", "asks column Goodwill"},
+	{"US", "price,Goodwill", "100,5", "column=ignore", "100 USD"},
+	{"US", "price,Goodwill", "200,5", "column=discount", "195 USD"},
+	{"US", "price,Goodwill", "200,5", "column=percent", "190 USD"},
+	{"US", "price,Goodwill", "100,5|100,", "column=manual", "unclear|100 USD"},
+	{"US", "price,Discount,Goodwill,Loyalty", "100,10,5,1", "column=discount", "84 USD"},
+	{"US", "price,Cost", "100,60", "", "asks column Cost"},
+	{"US", "price,", "100,60", "", "asks column column 6"},
+	{"US", "price,Notes", "100,gave 10% off|100,size 7", "", "asks column Notes|100 USD"},
+	{"US", "price,Sold for", "100,85", "column=total", "85 USD"},
+	{"US", "Takings,payment", "85,cash", "", "asks column Takings"},
+	{"US", "Takings,payment", "85,cash", "column=price", "85 USD, cash 85"},
+	{"US", "price,Cost,Weight,Clerk,Total", "100,60.00,3.25,12,100", "", "100 USD"},
+	{"US", "price,Clerk,Total", "10,12,30|20,12,30", "", "10 USD|20 USD"},
+	{"US", "price,Goodwill,Total", "100,5,", "", "asks column Goodwill"},
+	{"US", "price,Goodwill,Subtotal", "100,5,100", "", "asks column Goodwill"},
+	{"US", "price,Goodwill,Total", "100,5,103", "amount=price", "asks column Goodwill"},
+	{"US", "Amount,Discount", "100,5", "", "asks column Discount"},
+	{"US", "Amount,Discount", "100,5", "column=discount", "95 USD"},
+	{"US", "Subtotal,Discount,Total", "100,5,95", "", "asks amount"},
+	{"US", "Subtotal,Tax,Loyalty,Total", "100,8,2,108", "", "100 USD"},
 	{"US", "price,Deposit,Total,payment", "100,30,100,cash", "", "unclear"},
 	{"US", "price,payment", "100,cash deposit 30|100,Bank deposit", "", "unclear|100 USD, transfer 100"},
-	{"US", "price,Rabatt", "1000,100", "", "unclear"},
 	{"US", "price,Coupon", "1000,WINTER10", "", "1000 USD"},
 	{"GB", "price,VAT,Total", "1000,200,1200", "", "1000 GBP"},
 	{"US", "price,payment", "100,Cash 40 Card 60", "", "100 USD, to check"},
 	{"US", "price,Total", "10,30|20,30", "", "10 USD|20 USD"},
-	{"US", "price,Total", "100,80|100,80", "total", "unclear|unclear"},
+	{"US", "price,Total", "100,80|100,80", "amount=total", "unclear|unclear"},
 	{"US", "price,Discount,Subtotal", "100,10,100", "", "90 USD"},
 
 	{"DE", "price,payment", "9,Barzahlung|9,Bar bei Abholung|9,Espèces|9,Contant|9,Contanti|9,Efectivo", "", strings.Repeat("|9 EUR, cash 9", 6)[1:]},
 	{"US", "price,payment", "9,Cashfree|9,GCash|9,Petty Cash Rewards", "", "asks payment cashfree|asks payment gcash|asks payment petty cash rewards"},
-	{"US", "price,payment", "9,Cashfree", "card", "9 USD, card 9"},
+	{"US", "price,payment", "9,Cashfree", "payment=card", "9 USD, card 9"},
 	{"US", "price,payment", "9,Shop Cash|9,Visa ending 4242|9,Credit/Debit card", "", "9 USD, voucher 9|9 USD, card 9|9 USD, card 9"},
 	{"US", "price,payment", "9,On account|9,Net 30", "", "9 USD, on account|9 USD, on account"},
 	{"US", "price,payment,status", "9,Net 30,Completed", "", "9 USD, on account"},
@@ -78,7 +94,7 @@ var moneyCases = []moneyCase{
 
 func TestMoneyIsReadOrAskedAbout(t *testing.T) {
 	for _, c := range moneyCases {
-		f, err := Read([]byte(c.file()), Options{Country: c.country, Answer: func(Question) string { return c.answer }})
+		f, err := Read([]byte(c.file()), Options{Country: c.country, Answer: answering(c.answer)})
 		if err != nil {
 			t.Errorf("%s: %v", c.file(), err)
 			continue
@@ -90,6 +106,18 @@ func TestMoneyIsReadOrAskedAbout(t *testing.T) {
 		if strings.Join(got, "|") != c.want {
 			t.Errorf("%s got %s\nwant %s", c.file(), strings.Join(got, "|"), c.want)
 		}
+	}
+}
+
+// answering gives answers such as "decimal=point round=yes", each for all questions of its topic.
+func answering(answers string) func(Question) string {
+	return func(q Question) string {
+		for answer := range strings.FieldsSeq(answers) {
+			if value, isOfTopic := strings.CutPrefix(answer, string(q.Topic)+"="); isOfTopic {
+				return value
+			}
+		}
+		return ""
 	}
 }
 
@@ -126,8 +154,10 @@ func TestTimesKeepTheirZone(t *testing.T) {
 		{"date,time", "09.01.2027,03:15 UTC", "2027-01-08 21:15"},
 		{"Date (UTC)", "2027-01-09 03:15", "2027-01-08 21:15"},
 		{"Date,Time,Time Zone", "2027-01-09,03:15,UTC", "2027-01-08 21:15"},
-		{"Date,Time,Time Zone", "2027-01-09,03:15,Central Time (US & Canada)", "2027-01-09 03:15"},
-		{"Date,Time,Time Zone", "2027-01-09,03:15,Nowhere/Example", "unclear"},
+		{"Date,Time,Time Zone", "2027-01-09,03:15,Central Time (US & Canada)", "asks Central Time (US & Canada)"},
+		{"Date,Time,Time Zone", "2027-01-09,03:15,Nowhere/Example", "asks Nowhere/Example"},
+		{"Date,Time,Time Zone", "2027-01-09,03:15,America/New_York", "2027-01-09 02:15"},
+		{"Date,Time Zone", "2027-01-09,Pacific Time", "2027-01-09"},
 		{"Date (UTC)", "2027-01-09", "2027-01-09"},
 		{"Date,Time (GMT+1)", "2027-01-09,03:15", "2027-01-08 20:15"},
 	} {
@@ -136,9 +166,31 @@ func TestTimesKeepTheirZone(t *testing.T) {
 			t.Fatal(err)
 		}
 		l := f.Lines[0]
-		if got := cmp.Or(words.Join(" ", l.Day, l.Receipt.Time), string(l.Kind)); got != c.want {
+		if got := cmp.Or(words.After("asks ", l.UnknownZone), words.Join(" ", l.Day, l.Receipt.Time), string(l.Kind)); got != c.want {
 			t.Errorf("%s under %s: got %s, want %s", c.cells, c.header, got, c.want)
 		}
+	}
+}
+
+func TestAnsweredZone(t *testing.T) {
+	const file = "receipt,SKU,qty,Sold (Pacific Time)\n1,A,1,2027-01-09 23:15\n"
+	for answer, want := range map[string]string{
+		"": "2027-01-09 23:15 Pacific Time", "zone=local": "2027-01-09 23:15", "zone=America/Los_Angeles": "2027-01-10 07:15",
+	} {
+		f, err := Read([]byte(file), Options{Zone: time.UTC, Columns: []string{"date=Sold (Pacific Time)"}, Answer: answering(answer)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if l := f.Lines[0]; words.Join(" ", l.Day, l.Receipt.Time, l.UnknownZone) != want {
+			t.Errorf("%q: got %+v, want %s", answer, l, want)
+		}
+	}
+}
+
+func TestPriceOfOnePieceIsMultipliedBeforeItIsRounded(t *testing.T) {
+	f, err := Read([]byte("receipt,date,SKU,qty,price\n1,2026-03-02,A,1000,0.125\n"), Options{Country: "US"})
+	if err != nil || moneyOf(f.Lines[0]) != "125 USD" {
+		t.Errorf("%+v, %v", f, err)
 	}
 }
 

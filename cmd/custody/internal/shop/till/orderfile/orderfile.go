@@ -37,6 +37,13 @@ type Options struct {
 	Answer func(Question) string
 }
 
+func (o Options) answer(q Question) string {
+	if o.Answer == nil {
+		return ""
+	}
+	return o.Answer(q)
+}
+
 // ParseDates reads "day-first" or "month-first". Empty text leaves the order open.
 func ParseDates(text string) (parse.DayOrder, error) {
 	order, ok := map[string]parse.DayOrder{"": 0, "day-first": parse.DayFirst, "month-first": parse.MonthFirst}[text]
@@ -46,10 +53,13 @@ func ParseDates(text string) (parse.DayOrder, error) {
 	return order, nil
 }
 
-// Question is something that a file leaves open, and that decides the money of a sale.
+// Question is something that a file leaves open, and that decides the money or the day of a sale.
 type Question struct {
 	Topic Topic
-	Word  string // the means of payment, as parse.MeansWords has it
+	// Word is the means of payment as MeansWord returns it, the header of the column, or the name of the zone.
+	Word string
+	// Beside is the key of the header of the prices, in a question about a column.
+	Beside string
 }
 
 // Topic is what a Question is about.
@@ -60,6 +70,9 @@ const (
 	AskDecimal Topic = "decimal" // the answers are the keys of parse.StylesByMark
 	AskAmount  Topic = "amount"  // "total" or "price", whichever is right
 	AskPayment Topic = "payment" // a means of payment, or parse.Unpaid
+	AskColumn  Topic = "column"  // ColumnHarmless or another of its group
+	AskZone    Topic = "zone"    // OwnZone, or a name that LoadZone knows
+	AskRound   Topic = "round"   // "yes", for amounts with more decimals than the book keeps
 )
 
 // Kind is what a line reports.
@@ -104,6 +117,8 @@ type Line struct {
 	Check string
 	// Asks are the open questions. The line's price and payments are not to be used until they are answered.
 	Asks []Question
+	// UnknownZone is the name of a time zone that is not understood. Day is then as the file writes it, and may be wrong.
+	UnknownZone string
 	// OnAccount says that the customer has not paid yet.
 	OnAccount bool
 
@@ -135,7 +150,7 @@ func Read(content []byte, o Options) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := t.chooseOrderColumns(o.Columns); err != nil {
+	if err := t.chooseOrderColumns(o); err != nil {
 		return nil, err
 	}
 	for _, c := range []column{colOrder, colDay, colSKU, colQuantity} {
@@ -242,6 +257,7 @@ func merged(lines []Line) (all []Line) {
 		sum := &all[at]
 		sum.Tax += l.Tax
 		sum.ask(l.Asks...)
+		sum.UnknownZone = cmp.Or(sum.UnknownZone, l.UnknownZone)
 		if !strings.Contains(sum.Check, l.Check) {
 			sum.Check = words.Join("; ", sum.Check, l.Check)
 		}

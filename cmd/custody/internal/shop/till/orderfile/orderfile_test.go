@@ -106,12 +106,11 @@ func TestRead(t *testing.T) {
 func TestNothingIsGuessed(t *testing.T) {
 	const header = "receipt,date,SKU,quantity,price\n"
 	for file, want := range map[string]string{
-		header + "1,3/4/2026,A,1,5\n":                                "two ways",
-		header + "1,2026-03-04,A,1,$5\n":                             "currency",
-		header + "1,13/4/2026,A,1,5\n2,4/13/2026,A,1,5\n":            "others the month",
-		"receipt,date,SKU,qty,Price incl. tax\n1,2026-03-04,A,1,5\n": "as in price=Price incl. tax",
-		"receipt,date,quantity\n1,2026-03-04,1\n":                    `no column "SKU"`,
-		header + strings.Repeat("1,2026-03-04\n", RowsMax+1):         "more than",
+		header + "1,3/4/2026,A,1,5\n":                        "two ways",
+		header + "1,2026-03-04,A,1,$5\n":                     "currency",
+		header + "1,13/4/2026,A,1,5\n2,4/13/2026,A,1,5\n":    "others the month",
+		"receipt,date,quantity\n1,2026-03-04,1\n":            `no column "SKU"`,
+		header + strings.Repeat("1,2026-03-04\n", RowsMax+1): "more than",
 	} {
 		if _, err := Read([]byte(file), Options{Country: "BE"}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.60q: %v, expected %q", file, err, want)

@@ -23,7 +23,7 @@ type reader struct {
 	*table
 	Options
 	style           parse.Style
-	zones           map[string]*time.Location // that were loaded
+	zones           map[string]*time.Location // by name; nil if it is not understood
 	assumptions     []string
 	isCurrencyGiven bool  // and not only that of the country
 	isDecimalOpen   bool  // an amount can be read in two ways
@@ -54,13 +54,6 @@ func newReader(t *table, o Options) (*reader, error) {
 	return r, r.readTimes()
 }
 
-func (r *reader) answer(q Question) string {
-	if r.Answer == nil {
-		return ""
-	}
-	return r.Answer(q)
-}
-
 // readTimes gives each row its day and clock.
 func (r *reader) readTimes() error {
 	if err := r.settleDayOrder(); err != nil {
@@ -70,6 +63,9 @@ func (r *reader) readTimes() error {
 		if moment, hasClock, err := r.moment(row); err == nil {
 			if r.rows[i].day = moment.Format(time.DateOnly); hasClock {
 				r.rows[i].clock = moment.Format(time.TimeOnly)
+				if name := r.zoneName(row); r.zoneNamed(name) == nil {
+					r.rows[i].unknownZone = name
+				}
 			}
 		}
 	}
@@ -114,13 +110,10 @@ func (r *reader) dateText(row record) string {
 	return words.Join(" ", date, clock)
 }
 
+// moment reads a row's time. In a zone that is not understood, it takes the time as it is written.
 func (r *reader) moment(row record) (_ time.Time, hasClock bool, _ error) {
 	local := cmp.Or(r.Zone, time.Local)
-	named, err := r.zoneNamed(r.cell(row, colZone))
-	if err != nil {
-		return time.Time{}, false, err
-	}
-	moment, hasClock, err := parse.Moment(r.dateText(row), r.Dates, cmp.Or(named, r.unit(colTime).zone, r.unit(colDay).zone, local), local)
+	moment, hasClock, err := parse.Moment(r.dateText(row), r.Dates, cmp.Or(r.zoneNamed(r.zoneName(row)), local), local)
 	if err == nil && moment.Year() <= 1970 {
 		err = errors.New("a day after 1970")
 	}
@@ -132,23 +125,6 @@ func (r *reader) assume(sentence string) {
 		r.assumptions = append(r.assumptions, sentence)
 	}
 }
-
-// zoneNamed reads a cell such as UTC or America/New_York. It returns nil for a description such as Square's "Pacific Time",
-// which is the shop's own zone.
-func (r *reader) zoneNamed(name string) (zone *time.Location, err error) {
-	if zone = cmp.Or(r.zones[name], parse.Zone(name)); zone == nil && strings.Contains(name, "/") {
-		if zone, err = time.LoadLocation(name); err != nil {
-			return nil, errors.New("a time zone such as UTC or America/New_York")
-		}
-		r.zones[name] = zone
-	}
-	if zone == nil && name != "" && len(r.assumptions) < assumptionsMax {
-		r.assume(fmt.Sprintf("Times in %.40q are read as this computer's time.", name))
-	}
-	return zone, nil
-}
-
-const assumptionsMax = 10
 
 // first returns the first value of a column in an order's rows.
 func (r *reader) first(rows []record, c column) string {
@@ -169,6 +145,7 @@ func (r *reader) order(rows []record) Line {
 	l.limit("address", &l.Address)
 	dated := rows[max(slices.IndexFunc(rows, func(row record) bool { return r.cell(row, colDay) != "" }), 0)]
 	l.Day, l.clock = r.day(&l, dated), dated.clock
+	l.UnknownZone = dated.unknownZone
 	if country := r.first(rows, colCountry); country != "" {
 		var ok bool
 		if l.Country, ok = countryOf(country); !ok {
@@ -207,6 +184,7 @@ func (r *reader) line(order Line, row record) Line {
 	l := order
 	l.Row, l.SKU = row.line, strings.TrimPrefix(r.cell(row, colSKU), "'")
 	l.clock = cmp.Or(row.clock, order.clock)
+	l.UnknownZone = cmp.Or(row.unknownZone, order.UnknownZone)
 	l.namedCurrency = cmp.Or(r.cell(row, colCurrency), order.namedCurrency)
 	l.transaction = r.cell(row, colTransaction)
 	l.limit("transaction", &l.transaction)

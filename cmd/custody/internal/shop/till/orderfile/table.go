@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/platform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
@@ -23,10 +22,14 @@ type table struct {
 	columns  map[column]int
 	statuses []column // all of them must allow a sale
 	watched  []watch  // columns without a meaning, which may still have a status
-	// mayHaveMoney are the columns without a meaning that may change a price which no total confirms.
-	mayHaveMoney []int
-	sheet        *sheet.Sheet
-	rows         []record
+	// unread are the columns without a meaning that may change a price.
+	unread []unreadColumn
+	// deductions are the columns of discounts that, as the shop has said, are still to be taken off.
+	deductions []column
+	// isTotalChosen says that the shop has named the column that has what each line was sold for.
+	isTotalChosen bool
+	sheet         *sheet.Sheet
+	rows          []record
 }
 
 // record is a row with only the cells that have a meaning, so that a wide file takes no more memory.
@@ -35,20 +38,21 @@ type record struct {
 	cells   []cell
 	broken  bool // its quotation marks do not match
 	tooWide bool
-	unsaved bool   // a cell with a meaning is a formula without a result
-	total   bool   // it begins like a sum
-	doubt   doubt  // from a watched column
-	numbers []cell // the first of those in mayHaveMoney
+	unsaved bool            // a cell with a meaning is a formula without a result
+	total   bool            // it begins like a sum
+	doubt   doubt           // from a watched column
+	numbers []*unreadColumn // the first of those that have a number in this row
 
 	// In the shop's time zone, as 2027-01-31 and 15:04:05. Each is empty if the row has none that can be read.
-	day, clock string
+	day, clock  string
+	unknownZone string // see Line.UnknownZone
 }
 
 // unit is what a header says of its cells beside their meaning.
 type unit struct {
 	currency  string // sign or code
 	isPercent bool
-	zone      *time.Location
+	zone      string // what may name a time zone
 }
 
 // readHeader separates a header's key from its unit. The key keeps a percent sign, so that a rate is never taken for an amount.
@@ -61,7 +65,9 @@ func readHeader(text string) (key string, u unit) {
 		u.isPercent = u.isPercent || isPercent(word)
 	}
 	if name := zoneInHeader.FindString(text); name != "" {
-		u.zone, text = parse.Zone(name), strings.Replace(text, name, "", 1)
+		u.zone, text = name, strings.Replace(text, name, "", 1)
+	} else if m := zoneInBrackets.FindStringSubmatch(text); m != nil {
+		u.zone = m[1]
 	}
 	isUnit := func(word string) bool { return isPercent(word) || parse.HeaderCurrency(word) != "" }
 	key = strings.Join(slices.DeleteFunc(parse.Words(text), isUnit), "")
@@ -71,7 +77,10 @@ func readHeader(text string) (key string, u unit) {
 	return key, u
 }
 
-var zoneInHeader = lazyregexp.New(`(?i)(UTC|GMT)( ?[-+][\d:]+|\b)`)
+var (
+	zoneInHeader   = lazyregexp.New(`(?i)(UTC|GMT)( ?[-+][\d:]+|\b)`)
+	zoneInBrackets = lazyregexp.New(`\(([A-Z]{2,5}|[\w ]+ [Tt]ime|[A-Z][a-z]+/[\w/]+)\)`)
+)
 
 func keyOf(header string) string {
 	key, _ := readHeader(header)
@@ -153,9 +162,9 @@ func (t *table) record(row sheet.Row) record {
 			r.cells = append(r.cells, cell{at, text})
 		}
 	}
-	for _, at := range t.mayHaveMoney {
-		if text := row.Cell(at); len(r.numbers) < numbersMax && unreadCents(text) > 0 {
-			r.numbers = append(r.numbers, cell{at, text})
+	for i, u := range t.unread {
+		if len(r.numbers) < numbersMax && mayBeMoney(row.Cell(u.at)) {
+			r.numbers = append(r.numbers, &t.unread[i])
 		}
 	}
 	for _, w := range t.watched {

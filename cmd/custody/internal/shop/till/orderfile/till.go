@@ -42,7 +42,7 @@ func (r *reader) tillOrder(rows []record) (lines []Line) {
 		r.pay(l, cmp.Or(r.cell(row, colMeans), means), l.Cents+l.Tax, r.isSettled(row, head))
 		r.applyStatus(l, row, head)
 		r.applyDoubts(l, row, head)
-		r.holdUnreadMoney(l, row, head)
+		r.askAboutUnread(l, row, head, all[i].isProven || r.isTotalChosen && l.Currency != "")
 	}
 	r.holdUnpaid(lines, goods)
 	return sharePayments(order, payments, lines)
@@ -96,6 +96,11 @@ func (r *reader) tillLine(order Line, row record, f *figures) Line {
 		}
 	default:
 		r.price(&l, row, colTotal)
+	}
+	if !r.isTotalChosen {
+		for _, c := range r.deductions {
+			f.gross += r.discount(&l, row, c)
+		}
 	}
 	f.gross, f.discounted = f.gross+l.Cents, l.Cents
 	return l

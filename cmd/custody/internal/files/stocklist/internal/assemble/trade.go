@@ -35,6 +35,8 @@ func (r tradeReader) readPrice() {
 		if !r.Accept(c, cell.CheckIn(code)) {
 			continue
 		}
+		isRate := cell.PerCarat || name == "price-per-carat" || r.Each
+		r.askToRound(c, cell, code, isRate)
 		r.Price = money.New(cell.Cents, code).String()
 		perCarat := float64(cell.Cents) / 100
 		switch {
@@ -51,6 +53,21 @@ func (r tradeReader) readPrice() {
 			r.Warn("a very low price for a diamond", fmt.Sprintf("%.2f per carat", perCarat))
 		}
 		return
+	}
+}
+
+// smallRateCents is the price for a carat or a piece below which rounding to cents can change it by more than 0.05 %.
+const smallRateCents = 1_000
+
+// askToRound holds a row back if the two decimals of the book would change an amount by more than its currency's smallest
+// coin, or a rate by a share that adds up.
+func (r tradeReader) askToRound(c *table.Column, cell parse.PriceCell, code string, isRate bool) {
+	losesMoney := parse.HasThreeDecimals(code) || isRate && cell.Cents < smallRateCents
+	if cell.IsRounded && losesMoney && r.List.Answers[dialog.KeyRound] == "" {
+		r.Blocking = append(r.Blocking, &dialog.Question{
+			Key: dialog.KeyRound, Column: c.Number, Choices: []string{"yes"},
+			Text: fmt.Sprintf("Some amounts in %s have a third decimal, and your book keeps two. Shall they be rounded?", c.Text),
+		})
 	}
 }
 
@@ -139,7 +156,7 @@ func (r tradeReader) readCost() {
 	if errors.Is(err, parse.ErrAmbiguous) {
 		r.Accept(c, err) // asks
 	}
-	if err != nil || cell.Cents == 0 {
+	if err != nil || cell.Cents == 0 && !cell.IsRounded {
 		return
 	}
 	unit, isKnown := r.costUnit(c, cell.PerCarat)
@@ -150,9 +167,10 @@ func (r tradeReader) readCost() {
 	if !r.Accept(c, cell.CheckIn(code)) {
 		return
 	}
-	if cell.IsRounded && parse.HasThreeDecimals(code) {
-		r.Warn("a cost is rounded, because your book keeps two decimals", text)
+	if quantity := unit.CountIn(r.Register.Count, r.Register.Mass.GetMicrograms()); cell.IsRounded && quantity > 0 {
+		cell, unit = cell.Times(quantity), money.Total // a rounded rate would multiply its error
 	}
+	r.askToRound(c, cell, code, false)
 	cost := money.New(cell.Cents, code).Per(unit).For(r.Register.Count, r.Register.Mass.GetMicrograms())
 	r.Purchase.Cost, r.Purchase.CostColumn = cost.String(), strings.TrimSuffix(c.Text, dialog.AsListed)
 }
