@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/web/site"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
@@ -45,7 +46,8 @@ func TestEveryScreen(t *testing.T) {
 		b.Open(browsertest.Eval[string](b, `() => new URL('start/go-on', document.baseURI).href`)) // only a lost book links to it
 		first.Inspect("start-go-on")
 		first.Click("All ways to start")
-		sheet := first.joins(officeOf(t, pageLedger(t, 1)), "Corner Shop")
+		office := officeOf(t, pageLedger(t, 1))
+		sheet := first.joins(office, "Corner Shop")
 		first.Inspect("today-empty")
 		first.addsStone("C-1")
 		first.Click("Quit")
@@ -53,6 +55,7 @@ func TestEveryScreen(t *testing.T) {
 		first.Click("Back to my shop")
 		addSecondComputer(first, newClickedComputer(t, b))
 		recoverBySheet(newClickedComputer(t, b), sheet)
+		askForNewKeys(newClickedComputer(t, b), office, enroll.ParseRecoverySheet(sheet))
 		alone := newClickedComputer(t, b)
 		alone.doubleClick()
 		alone.startsAlone("Corner Shop")

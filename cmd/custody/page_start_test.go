@@ -14,7 +14,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/ledger/ledgertest/browsertest"
+	"github.com/custodyledger/custodyledger/node/nodetest/localnet"
 )
 
 var confusingWords = regexp.MustCompile(`(?i)\b(I have it|released?|attest\w*|bill|bears? out|micrograms|no node)\b.{0,40}`)
@@ -296,6 +298,28 @@ func recoverBySheet(c *clickedComputer, sheet string) {
 	c.Shows("Corner Shop", "C-1")
 	c.addsStone("L-1")
 	c.Shows("Done")
+}
+
+// askForNewKeys is what a member does that has lost its sheet too. The association signs its first file.
+func askForNewKeys(c *clickedComputer, office *desktop, lost enroll.RecoverySheet) {
+	c.doubleClick()
+	c.Click("Recover with the sheet", "ask for new keys")
+	c.Inspect("start-lost-keys")
+	c.enter("Business", lost.Business)
+	c.enter("Party id", lost.Party)
+	c.enter("Association", localnet.MadeUp()[0].Association)
+	c.enter("Fingerprint", lost.Fingerprint)
+	c.enter("Address of its node", lost.Nodes[0])
+	c.choosePassphrase()
+	c.Click("Make my key")
+	c.Shows("Send both files")
+	c.Inspect("start-key-request")
+	_, notice := pageGet(browsertest.Eval[string](c.Browser, `() => document.querySelector('a[download]').href`))
+	office.write("notice", notice)
+	office.types("custody countersign notice --yes")
+	c.press("[name=printed]")
+	c.Click("Continue")
+	c.comesTo("new key is not in force yet")
 }
 
 // joinAcrossRestarts adds a second business to a computer, and quits at each step.

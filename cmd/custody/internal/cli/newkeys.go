@@ -2,36 +2,13 @@ package cli
 
 import (
 	"slices"
-	"time"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/account"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
 )
-
-// passedAroundFor is how long an event may go from hand to hand before it is recorded.
-const passedAroundFor = 60 * 24 * time.Hour
-
-// Compose drafts a party's event and signs it with the keys at hand, of which there is at
-// least one. Awaited keys sign later. It asks no node.
-func Compose(a *App, party ledger.PartyID, body proto.Message, keys []sign.PrivateKey, awaited ...sign.PublicKey) (*ledger.Draft, error) {
-	genesis, _, err := a.Genesis()
-	if err != nil {
-		return nil, err
-	}
-	author, err := client.NewAuthor(client.AuthorConfig{
-		Ledger: ledger.GenesisID(genesis), Party: party, Key: keys[0], Now: a.Now, Random: a.Random, NotAfter: passedAroundFor,
-	})
-	if err != nil {
-		return nil, err
-	}
-	return account.Draft(author, body, keys[1:], awaited...)
-}
 
 // WriteDraft puts a draft into a new file.
 func WriteDraft(path string, d *ledger.Draft) error {

@@ -1,6 +1,7 @@
 package enroll
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -21,8 +22,13 @@ func TestShopOpensOnceItsAssociationHasReplacedItsKeys(t *testing.T) {
 	old, sheet := g.member()
 	party, key, recovery := must(ledger.ParsePartyID(sheet.Party)), g.Key(), g.Key()
 	laptop := g.computerWithGenesis()
-	awaited := AwaitedKey{Party: party, Business: "Example Gems", Association: sheet.Association, Path: filepath.Join(t.TempDir(), "new.key")}
-	noError(t, laptop.CreateKeyFile(awaited.Path, keyfile.Key{Private: key, Party: party}, testKeyOptions.WorkFactor))
+	genesis, _, err := laptop.Genesis()
+	noError(t, err)
+	association := must(account.AssociationAmong(laptop.MembersOf(genesis), sheet.Association))
+	awaited := &AwaitedKey{KeyRequest: KeyRequest{Genesis: genesis, Party: party, Business: "Example Gems", Association: association}}
+	path := filepath.Join(t.TempDir(), "new.key")
+	noError(t, laptop.CreateKeyFile(path, keyfile.Key{Private: key, Party: party}, testKeyOptions.WorkFactor))
+	awaited.KeyFile = must(os.ReadFile(path))
 	file := func(isComplete bool) ledger.SignedEvent {
 		body := &custodyv1.PartyRecover{Party: party[:], Key: key.Public().Bytes(), RecoveryKey: recovery.Public().Bytes(), Complete: isComplete}
 		return must(must(g.clerk.Session()).Sign(body, key, recovery))

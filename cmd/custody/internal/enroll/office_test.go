@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -39,6 +40,9 @@ func TestAdmissionNeedsTheWords(t *testing.T) {
 	}
 	_, err = o.Refuse(ctx, "1")
 	wantCode(t, err, AlreadyMember)
+	if !strings.Contains(err.Error(), "Suspend it instead") {
+		t.Errorf("the refusal of an admitted request: %v", err)
+	}
 	_, err = OpenOffice(ctx, a)
 	wantCode(t, err, NotAssociation)
 }

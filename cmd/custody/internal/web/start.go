@@ -37,15 +37,16 @@ type starter struct {
 	host   *host
 	routes *http.ServeMux
 
-	mu       sync.Mutex        // held during a request; guards the rest
-	done     map[string]string // where each form that worked has led, by request id
-	problem  site.Problem      // why the chosen business did not open
-	invited  *invitedJoin      // waits for name and passphrase
-	printing *printingJoin     // waits for its sheet to be printed
-	awaited  *admission
-	recovery *enroll.RecoveryRequest // waits for a new passphrase
-	newSheet sheetReplacement
-	notes    []string // on the last recovery
+	mu        sync.Mutex        // held during a request; guards the rest
+	done      map[string]string // where each form that worked has led, by request id
+	problem   site.Problem      // why the chosen business did not open
+	invited   *invitedJoin      // waits for name and passphrase
+	printing  *printingJoin     // waits for its sheet to be printed
+	awaited   *admission
+	recovery  *enroll.RecoveryRequest // waits for a new passphrase
+	newSheet  sheetReplacement
+	requested *enroll.AwaitedKey // waits for its sheet to be printed
+	notes     []string           // on the last recovery
 }
 
 // startVisit is one request for a start page. Its exported fields are for the templates.
@@ -84,6 +85,9 @@ func startSteps() map[string]startStep {
 		"recover":   {plainStep("start-recover", "Recover with the sheet"), (*startVisit).readSheet},
 		"new-key":   {(*startVisit).showRecovery, (*startVisit).commitRecovery},
 		"recovered": {show: (*startVisit).showRecovered},
+
+		"lost-keys":   {(*startVisit).showLostKeys, (*startVisit).requestKey},
+		"key-request": {(*startVisit).showKeyRequest, (*startVisit).awaitKey},
 
 		"new-sheet":       {plainStep("start-new-sheet", "Replace a lost recovery sheet"), (*startVisit).planNewSheet},
 		"print-new-sheet": {(*startVisit).showNewSheet, (*startVisit).commitNewSheet},

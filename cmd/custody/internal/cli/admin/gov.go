@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/cli"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/enroll"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/office"
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
@@ -108,10 +109,14 @@ func (t *act) agree(lines ...string) error {
 	return t.app.Confirm("Sign this?")
 }
 
-// compose is cli.Compose. If the event is not signed, the sheet of its new recovery key can never come into
+// compose is enroll.Compose. If the event is not signed, the sheet of its new recovery key can never come into
 // force, so compose deletes the sheet.
 func (t *act) compose(party ledger.PartyID, body proto.Message, keys []sign.PrivateKey, awaited ...sign.PublicKey) (*ledger.Draft, error) {
-	d, err := cli.Compose(t.app, party, body, keys, awaited...)
+	genesis, _, err := t.app.Genesis()
+	if err != nil {
+		return nil, err
+	}
+	d, err := enroll.Compose(&t.app.Account, genesis, party, body, keys, awaited...)
 	if err != nil && t.unsignedSheet != "" && os.Remove(t.unsignedSheet) == nil {
 		fmt.Fprintf(t.app.Err, "Nothing was signed, so the new sheet %s is of no use and was deleted.\n", t.unsignedSheet)
 	}

@@ -27,11 +27,6 @@ type takeover struct {
 	business                   string
 	with                       []string
 	workFactor                 int
-
-	body    custodyv1.PartyRecover
-	keys    []sign.PrivateKey
-	awaited []sign.PublicKey
-	notice  ledger.EventID // the event of the first file
 }
 
 func (t *takeover) addFlags(cmd *cobra.Command) *cobra.Command {
@@ -76,14 +71,15 @@ unless the business agrees.`,
 			if err != nil {
 				return err
 			}
+			r := enroll.KeyRequest{Party: party, Succession: succession, AtHand: []sign.PrivateKey{s.Key.Private}}
 			if succession.Agreed {
-				if t.awaited, err = outbox.Countersigners(cmd.Context(), s.Client, ledger.ScopeAdminister, t.with, party); err != nil {
+				if r.Awaited, err = outbox.Countersigners(cmd.Context(), s.Client, ledger.ScopeAdminister, t.with, party); err != nil {
 					return err
 				}
 			}
 			own := s.Author.Party()
-			succession.Successor, t.body.Succession, t.keys = own[:], succession, []sign.PrivateKey{s.Key.Private}
-			next, err := t.request(cmd, party)
+			succession.Successor = own[:]
+			_, next, err := t.request(cmd, r)
 			if err != nil {
 				return err
 			}
@@ -105,14 +101,11 @@ func (t *takeover) regain(cmd *cobra.Command, party ledger.PartyID) (err error) 
 			return err
 		}
 	}
-	t.business = words.OneLine(t.business)
-	next, err := t.request(cmd, party)
+	key, next, err := t.request(cmd, enroll.KeyRequest{Party: party, Business: words.OneLine(t.business)})
 	if err != nil {
 		return err
 	}
-	own, err := enroll.AwaitKey(&t.Account, enroll.AwaitedKey{
-		Party: party, Business: t.business, Association: t.association, Path: t.newKey, Notice: t.notice,
-	})
+	own, err := enroll.AwaitKey(&t.Account, key)
 	if err != nil { // the files are written, and the sheet sets the business up too
 		t.Warn(fmt.Errorf("the business could not be set up on this computer: %w", err))
 	}
@@ -125,59 +118,38 @@ func (t *takeover) regain(cmd *cobra.Command, party ledger.PartyID) (err error) 
 }
 
 // request writes the new key, its sheet and the drafts, and returns what is to be done with the drafts.
-func (t *takeover) request(cmd *cobra.Command, party ledger.PartyID) (next string, err error) {
-	second, sheet := t.draft+".complete", t.sheetPath()
-	if err := cmp.Or(t.NeedVersion2(t.Context(), cmd.CommandPath()), cli.MustBeNew(t.draft), cli.MustBeNew(second), cli.MustBeNew(sheet)); err != nil {
-		return "", err
+func (t *takeover) request(cmd *cobra.Command, r enroll.KeyRequest) (k *enroll.AwaitedKey, next string, err error) {
+	paths, sheet := []string{t.draft, t.draft + ".complete"}, t.sheetPath()
+	if err := t.NeedVersion2(t.Context(), cmd.CommandPath()); err != nil {
+		return nil, "", err
 	}
-	association, err := t.Association(t.Context(), t.association)
-	if err != nil {
-		return "", err
+	if err := cmp.Or(cli.MustBeNew(paths[0]), cli.MustBeNew(paths[1]), cli.MustBeNew(sheet), cli.MustBeNew(t.newKey)); err != nil {
+		return nil, "", err
 	}
-	t.association = association.Name
-	fmt.Fprintln(t.Err, format.LinksEnded(&t.body))
-	if err := t.makeKeys(party, association.Name, sheet); err != nil {
-		return "", err
+	if r.Association, err = t.Association(t.Context(), t.association); err != nil {
+		return nil, "", err
 	}
-	paths := []string{t.draft, second}
-	next = fmt.Sprintf("Send %s and %s to %s. It runs 'custody countersign' on the first now, and on the second 14 days later.", t.draft, second, association.Name)
-	if t.body.Succession.GetAgreed() {
-		paths, next = paths[:1], fmt.Sprintf("The business and %s each run 'custody countersign %s'.", association.Name, t.draft)
+	if r.Genesis, _, err = t.Genesis(); err != nil {
+		return nil, "", err
 	}
-	for i, path := range paths {
-		t.body.Complete = i == len(paths)-1
-		d, err := cli.Compose(t.App, association.ID, &t.body, t.keys, append(t.awaited, cli.GovernanceKey(association, t.with))...)
-		if err == nil {
-			err = cli.WriteDraft(path, d)
-		}
-		if err != nil {
-			return "", err
-		}
-		if i == 0 {
-			t.notice = ledger.SignedEvent{Event: d.Event}.ID()
-		}
+	r.Key.WorkFactor = t.workFactor
+	r.Awaited = append(r.Awaited, cli.GovernanceKey(r.Association, t.with))
+	fmt.Fprintln(t.Err, format.LinksEnded(&custodyv1.PartyRecover{Succession: r.Succession}))
+	if k, err = enroll.RequestKey(&t.Account, r); err != nil {
+		return nil, "", err
 	}
-	return next, nil
-}
-
-func (t *takeover) makeKeys(party ledger.PartyID, association, sheetPath string) error {
-	file, genesis, err := t.Genesis()
-	if err != nil {
-		return err
+	if err := keyfile.WriteNew(t.newKey, k.KeyFile, 0o600); err != nil {
+		return nil, "", err
 	}
-	recovery, err := sign.GenerateKey(t.Random)
-	if err != nil {
-		return err
+	err = errors.Join(keyfile.WriteNew(sheet, []byte(businessSheetText(k.Sheet)), 0o600), keyfile.Write(t.newKey+account.GenesisSuffix, r.Genesis, 0o644))
+	for i := 0; i < len(k.Files) && err == nil; i++ {
+		err = cli.WriteNew(paths[i], k.Files[i])
 	}
-	key, err := cli.NewKeyFile(t.App, t.newKey, keyfile.Key{Party: party, ReferenceSecret: keyfile.ReferenceSecretOf(recovery)}, t.workFactor)
-	if err != nil {
-		return err
+	if r.Succession.GetAgreed() {
+		return k, fmt.Sprintf("The business and %s each run 'custody countersign %s'.", r.Association.Name, t.draft), err
 	}
-	t.body.Party, t.body.Key, t.body.RecoveryKey = party[:], key.Public().Bytes(), recovery.Public().Bytes()
-	t.keys = append(t.keys, key, recovery)
-	whose := &enroll.Request{Party: party, Ledger: ledger.GenesisID(file), LegalName: ledger.Opening{Value: t.business}}
-	sheet := enroll.NewRecoverySheet(whose, enroll.EncodePaperKey(recovery), genesis.Name, t.MembersOf(file), association)
-	return errors.Join(keyfile.WriteNew(sheetPath, []byte(businessSheetText(sheet)), 0o600), keyfile.Write(t.newKey+account.GenesisSuffix, file, 0o644))
+	return k, fmt.Sprintf("Send %s and %s to %s. It runs 'custody countersign' on the first now, and on the second 14 days later.",
+		paths[0], paths[1], r.Association.Name), err
 }
 
 func objectCommand(a *cli.App) *cobra.Command {

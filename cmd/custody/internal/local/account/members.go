@@ -89,6 +89,11 @@ func (a *Account) Association(ctx context.Context, text string) (client.Associat
 	if err != nil {
 		return client.Association{}, err
 	}
+	return AssociationAmong(m, text)
+}
+
+// AssociationAmong is like Account.Association for members that are known.
+func AssociationAmong(m client.Members, text string) (client.Association, error) {
 	found, ok := m.Association(text)
 	if ok && found.Left == 0 {
 		return found, nil

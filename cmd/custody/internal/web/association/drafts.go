@@ -16,8 +16,8 @@ var draftForms = []*form{
 		run: countersign, Fields: []site.Field{site.DraftID}},
 	{Name: "close-draft", Title: "Decline or withdraw", Button: site.LookAgain, run: closeDraft, Fields: []site.Field{site.DraftID}},
 	{Name: "replace-keys", Title: "Replace lost keys", Button: "Continue", run: replaceKeys,
-		Note: "A member that has lost all its keys and its sheet makes two files for you. The shop app cannot make them, so take the member " +
-			"through “A dealer who lost everything” in the clerk's manual. " +
+		Note: "A member that has lost all its keys and its sheet makes two files for you. In its app, it chooses “Recover with the sheet”, " +
+			"and then “ask for new keys”. The list of members has the lines that you must tell it. " +
 			"The first file gives notice. The inbox then says when to sign the second, whose name ends in .complete.",
 		Fields: []site.Field{{Name: "file", Label: "File", Type: "file", Required: true, Wide: true}}},
 }

@@ -130,6 +130,13 @@ func (v *visit) MaySuspend(m office.Member) bool {
 // MayReinstate reports whether the association has suspended a member.
 func (v *visit) MayReinstate(m office.Member) bool { return v.CanSign() && m.Own && !v.MaySuspend(m) }
 
+// LinesForNewKeys returns what a member that has lost its sheet must be told, besides its party id.
+func (v *visit) LinesForNewKeys() string {
+	c := v.Shop.Client
+	return "association " + v.desk.association.Name + ", fingerprint " + c.LedgerID().Fingerprint() +
+		", nodes " + strings.Join(business.NodeAddresses(c.Members()), " ")
+}
+
 // MayRevoke reports whether the association has signed a member's accreditation.
 func (v *visit) MayRevoke(m office.Member) bool {
 	return v.CanSign() && slices.Contains(m.Accreditation.Associations, v.desk.association.Name)
