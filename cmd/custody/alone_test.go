@@ -190,6 +190,7 @@ func TestAloneBackup(t *testing.T) {
 	if status := old.backup(); status.Problem != "" || status.Unsent || status.File != file {
 		t.Errorf("with the drive: %+v", status)
 	}
+	wantText(t, old.run("inbox"), "Your backup works again")
 	latest := sure(os.ReadFile(file))
 
 	c := newLoneComputer(t)

@@ -92,12 +92,17 @@ func TestSellerIsToldThatAnInvoiceWaitsForTheBuyersNode(t *testing.T) {
 		cursor = list.NextCursor
 		hasEnded = slices.ContainsFunc(list.Events, func(e api.Event) bool { return e.Kind == "condition-ended" && e.Code == "message-waits" })
 	}
+	for !strings.Contains(buyer.says("inbox"), "Your backup works again") {
+		if time.Now().After(end) {
+			t.Fatal("the inbox has not told that the backup works again")
+		}
+	}
 }
 
 func TestClerkSeesWhatBearsOnARecall(t *testing.T) {
 	suitetest.NeedLong(t)
 	t.Parallel()
-	n := pageLedger(t, 2)
+	n := pageLedger(t, 3)
 	south, first, second := newPageDealer(t, n, 1, "South Gems"), newClerk(t, n, 0), newClerk(t, n, 1)
 	party, b := south.author.Party().String(), n.Nodes()[1].Association
 	second.says(`contact add "South Gems" %s`, party)
@@ -112,10 +117,14 @@ func TestClerkSeesWhatBearsOnARecall(t *testing.T) {
 
 	first.confirms("recall", "ground=origin&goods="+stone+"&association="+b)
 	first.awaits("recalls", "Not in force yet")
-	first.confirms("recall", "ground=origin&goods=GIA 6412345678&association="+b, "another draft of this recall")
+	first.confirms("recall", "ground=origin&goods=GIA 6412345678&association="+n.Nodes()[2].Association,
+		"another draft of this recall", "could bring the recall back")
 	wantText(t, second.awaits("", "It concerns"), "GIA 6412345678")
 	second.countersigns("GIA 6412345678", "owned by South Gems")
 	first.awaits("trace?from="+stone, "Recalled already")
+
+	_, page := first.post("do/lift", "case="+idIn(first.awaits("recalls", "do/lift"), "case")+"&association="+b)
+	wantText(t, page, "would bring it back once somebody signs")
 }
 
 func TestClerkFindsAMemberByName(t *testing.T) {
@@ -151,7 +160,9 @@ func TestPagesLeadToPartsAndReturnWhatIsOnTheShelf(t *testing.T) {
 	buyer.open("--passphrase-file=passphrase")
 
 	wantText(t, buyer.awaits("item/"+buyer.id("R-1"), "Taken or made from"), "item/"+stone, "Supplier and cost", "INV-1")
-	wantText(t, buyer.reads("do/fix?item="+shelved), "Undo registering")
+	wantText(t, buyer.reads("do/fix?item="+shelved), "Undo registering", "empty what you do not know")
+	_, outdated := pageGet(strings.TrimSuffix(buyer.Address, "/") + "x/")
+	wantText(t, outdated, "It changes when you start or choose another business")
 	invoice := buyer.reads("shipment/" + buyer.field("id", "shipment show INV-1"))
 	if returnable := regexp.MustCompile(`name="returnable" value="(\w+)"`).FindAllStringSubmatch(invoice, -1); len(returnable) != 1 || returnable[0][1] != shelved {
 		t.Errorf("the lines to return: %q", returnable)
@@ -172,6 +183,8 @@ func TestStockListMarksALineThatNeverArrived(t *testing.T) {
 	seller, buyer := newPageDealer(t, n, 0, "North Gems"), newPageDealer(t, n, 0, "Corner Shop")
 	seller.registers("D-1", "--carat 1 --nature natural --price 900USD")
 	seller.says("shipment send D-1 --to %s --number INV-1 --yes", buyer.author.Party())
+	buyer.open("--passphrase-file=passphrase")
+	buyer.awaits("", "The sender gave this name itself")
 	buyer.says("shipment decline INV-1 --reason never-arrived --yes")
 	seller.open("--passphrase-file=passphrase")
 	seller.awaits("stock", "it never arrived at")

@@ -33,7 +33,7 @@ var standingAdvice = advice{
 	business.SoldBefore + "/lost": "Nothing was signed. 'custody book lost --record' records the sale again. " +
 		"To give the sale up with its payments, find its ID with 'custody book lost', and run 'custody book lost --dismiss ID'.",
 	core.BookIncomplete:     "To go on with the book as it is, run 'custody book status --dismiss'.",
-	core.BackupOverdue:      "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
+	business.BackupOverdue:  "Run 'custody book sync', or keep a copy with 'custody book merge FILE'.",
 	business.TextReworded:   "Correct it with 'custody label', 'custody sales --edit' or 'custody business', or keep all such words with 'custody inbox --keep-words'.",
 	business.NeverArrived:   "'custody advisories done ITEM' marks them.",
 	business.MoveUnfinished: "'custody join --carry' does that.",

@@ -43,6 +43,10 @@ type App struct {
 	// AfterOutput is what a command that did its work and printed it ends with all the
 	// same, for example because the answer was an old one.
 	AfterOutput error
+	// MarksOldJSON says that the command's JSON has the field from_book, so it may be what the book knew last.
+	MarksOldJSON bool
+	// IsFromBook says that the result is what the book knew last; see MakeDoWithBook.
+	IsFromBook bool
 	// Omitted has the chosen items that the output leaves out; see Omit.
 	Omitted  records.Omissions
 	DryRun   bool     // --dry-run

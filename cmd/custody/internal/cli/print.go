@@ -60,9 +60,9 @@ func (a *App) outputFailure(err error) error {
 	}
 }
 
-// printJSON adds to a result the fields that any command may have: dry_run, other_pieces and, unless it is empty, state.
+// printJSON adds to a result the fields that any command may have: dry_run, from_book, other_pieces and, unless it is empty, state.
 func (a *App) printJSON(r Result, state string) error {
-	if !a.DryRun && a.leftOut == nil && state == "" {
+	if !a.DryRun && !a.IsFromBook && a.leftOut == nil && state == "" {
 		return jsonout.Write(a.Out, r)
 	}
 	line, err := jsonout.Line(r)
@@ -86,6 +86,9 @@ func (a *App) printJSON(r Result, state string) error {
 	}
 	if state != "" && fields["state"] == nil {
 		line = slices.Concat(fmt.Appendf(nil, `{"state":%q,`, state), line[1:])
+	}
+	if a.IsFromBook {
+		line = slices.Concat([]byte(`{"from_book":true,`), line[1:])
 	}
 	if a.DryRun && fields["dry_run"] == nil {
 		line = slices.Concat([]byte(`{"dry_run":true,`), line[1:])

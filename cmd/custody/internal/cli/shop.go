@@ -71,7 +71,8 @@ func (a *App) CopiedShop() (*shop.Service, error) {
 // It then says so, and the command ends with err after it has printed.
 func (a *App) MakeDoWithBook(err error) error {
 	s := a.shop
-	if size, _ := s.Storage.Synced(); size == 0 || a.Output == "json" || a.Context().Err() != nil {
+	wouldPassAsCurrent := a.Output == "json" && !a.MarksOldJSON
+	if size, _ := s.Storage.Synced(); size == 0 || wouldPassAsCurrent || a.Context().Err() != nil {
 		return err
 	}
 	switch {
@@ -85,7 +86,7 @@ func (a *App) MakeDoWithBook(err error) error {
 	if titles, _ := s.Storage.Uncopied(); len(titles) > 0 {
 		a.Warn(fmt.Errorf("it does not show these entries of yours yet: %s", words.OneLine(words.Some(titles, 10, "and"))))
 	}
-	a.AfterOutput = err
+	a.AfterOutput, a.IsFromBook = err, true
 	return nil
 }
 
@@ -99,7 +100,7 @@ func (a *App) Outage() error {
 
 // InboxShop is SyncedShop for a command that prints the shop's warnings itself.
 func (a *App) InboxShop() (*shop.Service, error) {
-	a.isInbox = true
+	a.isInbox, a.MarksOldJSON = true, true
 	return a.SyncedShop()
 }
 

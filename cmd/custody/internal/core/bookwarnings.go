@@ -7,6 +7,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/outbox"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/mail"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
@@ -16,7 +17,6 @@ import (
 
 // Codes of warnings about the private book.
 const (
-	BackupOverdue  fault.Code = "backup-overdue"
 	BackupStandIn  fault.Code = "backup-stand-in"
 	BookIncomplete fault.Code = "book-incomplete"
 	RecoverAgain   fault.Code = "recover-again"
@@ -56,12 +56,24 @@ func (s *Core) bookWarnings(own *custodyv1.PartyView, ofFeatures []business.Warn
 			Message: "The addresses on your recovery sheet have changed. Print it again, or write on it: nodes " +
 				words.OneLine(strings.Join(business.NodeAddresses(s.Client.Members()), " "))})
 	}
-	if status.Overdue || status.WaitsForNode() {
-		warnings = append(warnings, business.Warning{Code: BackupOverdue,
+	isFailing := status.Overdue || status.WaitsForNode()
+	if isBackedUp := err == nil && !status.Off && !status.Unsent; isFailing || isBackedUp {
+		s.trackBackup(isFailing)
+	}
+	if isFailing {
+		warnings = append(warnings, business.Warning{Code: business.BackupOverdue,
 			Message: "Changes to your private book have had no backup since " +
 				s.Day(status.BehindSince) + words.After(": ", words.OneLine(status.Problem)) + "."})
 	}
 	return warnings, err
+}
+
+// trackBackup notes that the shop is warned of its backup, so that the inbox can announce the end.
+func (s *Core) trackBackup(isFailing bool) {
+	if !s.DryRun && !s.Book.Absent() {
+		// A full disk may be the very cause, and must not hide the warning.
+		_ = s.Book.TrackCondition(book.Condition{Code: business.BackupOverdue}, isFailing, s.Now())
+	}
 }
 
 // IncompleteWarning returns the warning about parts of the backup that a recovery could not read.

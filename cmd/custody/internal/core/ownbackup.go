@@ -17,6 +17,9 @@ const SalesMissing fault.Code = "sales-missing"
 // OwnBackupWarnings returns what is wrong with the book or the backup of a shop on its own.
 func (s *Core) OwnBackupWarnings() []business.Warning {
 	status := s.OwnBackup.Inspect()
+	if status.Stop == nil { // nothing writes to a stopped book
+		s.trackBackup(problemWarnings(status) != nil)
+	}
 	if status.Stop == nil && !status.Resumed || s.Book.Absent() {
 		return BackupWarnings(status)
 	}

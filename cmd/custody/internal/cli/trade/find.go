@@ -38,6 +38,7 @@ type searchResult struct {
 }
 
 func find(ctx context.Context, a *cli.App, text string) error {
+	a.MarksOldJSON = true
 	s, err := a.SyncedShop()
 	if err != nil {
 		return err

@@ -101,6 +101,7 @@ func (f *listFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	if by == byHolder && !f.held && (f.query.Contested || f.query.Late || f.query.State != "" || f.with != "") {
 		queries = append(queries, client.ItemQuery{Owner: &of}) // these filters are also about what is out
 	}
+	a.MarksOldJSON = !export
 	if by != byStock {
 		found, err = s.Listed(cmd.Context(), of, queries, f.query)
 	} else if _, err = a.SyncedShop(); err == nil {

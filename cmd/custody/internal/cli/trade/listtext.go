@@ -76,6 +76,8 @@ type itemList struct {
 	Items  []listedItem `json:"items"` // always empty, since print streams the items
 	Totals stock.Totals `json:"totals"`
 	Next   string       `json:"next_cursor,omitempty"`
+	// FromBook says that the ledger could not be read, so the list is what the book knew last.
+	FromBook bool `json:"from_book,omitempty"`
 
 	shop  *shop.Service
 	lines []*stock.Item
@@ -85,7 +87,7 @@ type itemList struct {
 func newItemList(a *cli.App, s *shop.Service, found *stock.List, by string, of ledger.PartyID) *itemList {
 	isByNumber := by == byStock || by == bySearch // these lists have the same text for scripts
 	return &itemList{
-		By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, shop: s, lines: found.Items,
+		By: by, Party: of.String(), Items: []listedItem{}, Totals: found.Totals, FromBook: a.IsFromBook, shop: s, lines: found.Items,
 		ids: a.IDs || of != s.Party || a.ShowsIDs() && !isByNumber,
 	}
 }

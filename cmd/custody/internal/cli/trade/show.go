@@ -109,6 +109,7 @@ func showFromBook(a *cli.App, s *shop.Service, item ledger.ItemID, outage error)
 	if err != nil {
 		return outage
 	}
+	a.MarksOldJSON = true
 	if err := a.MakeDoWithBook(outage); err != nil {
 		return err
 	}

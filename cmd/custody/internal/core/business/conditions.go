@@ -40,6 +40,8 @@ const (
 	// KeyNotice is an association's notice to replace a party's keys. Its subject is the new key's id. Once it has
 	// ended without new keys, its detail says why. Only the association's inbox shows it.
 	KeyNotice fault.Code = "key-notice"
+	// BackupOverdue is shown only once it has ended. Until then, the warnings about the backup say what is wrong.
+	BackupOverdue fault.Code = "backup-overdue"
 	// MoveUnfinished is in both books of a move of stock. In the old book, its detail is the name of the new profile.
 	MoveUnfinished fault.Code = "move-unfinished"
 )

@@ -15,7 +15,7 @@ import (
 // ListAdvisories returns a node's advisories on a party's goods.
 func (s *Reader) ListAdvisories(ctx context.Context, party ledger.PartyID) (map[ledger.ItemID]book.Advisories, error) {
 	var notices []client.Notice
-	err := AwaitNews(ctx, s.Book, func(ctx context.Context) (err error) {
+	err := AwaitNews(ctx, s.Book, s.Client, func(ctx context.Context) (err error) {
 		notices, err = s.Client.ListAdvisories(ctx, party)
 		return err
 	})

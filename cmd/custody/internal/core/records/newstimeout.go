@@ -6,6 +6,8 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/proof"
+	"github.com/custodyledger/custodyledger/node/client"
 )
 
 const newsTimedOutSetting book.Setting = "news timeout" // when advisories or records last failed to arrive
@@ -35,9 +37,9 @@ func currentNewsTimeout(b *book.Book) (timeout time.Duration, ranOut func()) {
 }
 
 // AwaitNews calls ask with the timeout for news.
-func AwaitNews(ctx context.Context, b *book.Book, ask func(context.Context) error) error {
+func AwaitNews(ctx context.Context, b *book.Book, c *client.Client, ask func(context.Context) error) error {
 	timeout, ranOut := currentNewsTimeout(b)
-	limited, cancel := context.WithTimeout(ctx, timeout)
+	limited, cancel := proof.WhileSignersRun(ctx, c, timeout)
 	defer cancel()
 	began := time.Now()
 	err := ask(limited)

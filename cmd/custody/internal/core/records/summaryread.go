@@ -168,7 +168,7 @@ func (s *Reader) OnlyHolds(c book.Copy) bool {
 // verify are shown as not checked, so only an error of q.Found is returned.
 func (s *Reader) ReadPromptly(ctx context.Context, q SummaryQuery) (refused []proof.Omission, failure error) {
 	// Probe first: a signed list of advisories proves that a quorum answers, and that all entries so far are final.
-	err := AwaitNews(ctx, s.Book, func(ctx context.Context) error {
+	err := AwaitNews(ctx, s.Book, s.Client, func(ctx context.Context) error {
 		_, err := s.Client.Advisories(ctx, q.Goods[0].ID)
 		return err
 	})

@@ -86,7 +86,8 @@ func (s *Service) shownConditions() (shown []book.Condition, _ error) {
 	for _, c := range all {
 		isPassing := c.Quiet && now.Sub(c.Since).Abs() < finality.Wait
 		isOld := !c.IsOpen() && now.Sub(c.Ended) > book.EndShown
-		if isPassing || isOld || c.Code == business.KeyNotice {
+		isShownElsewhere := c.Code == business.KeyNotice || c.Code == business.BackupOverdue && c.IsOpen()
+		if isPassing || isOld || isShownElsewhere {
 			continue
 		}
 		if c.Code == business.NeverArrived {
@@ -138,6 +139,8 @@ func (s *Service) conditionText(c book.Condition) (string, error) {
 		return "This business is no longer suspended, and can trade again.", nil
 	case business.KeysAwaited:
 		return "Your new key is in force, and you can trade again. " + business.LostWithTheKeys, nil
+	case business.BackupOverdue:
+		return "Your backup works again, and has the changes that it lacked.", nil
 	case business.MoveUnfinished:
 		return "The move of your stock is finished now.", nil
 	}

@@ -106,7 +106,7 @@ func (s *Service) isUpToDate(ctx context.Context) bool {
 }
 
 func (s *Service) fetchAdvisories(ctx context.Context, item *Item) error {
-	return records.AwaitNews(ctx, s.Book, func(ctx context.Context) error {
+	return records.AwaitNews(ctx, s.Book, s.Client, func(ctx context.Context) error {
 		found, err := s.records.AdvisoriesOf(ctx, item.row.View)
 		if wire.RefusedFor(err, client.ReasonNotPermitted) {
 			return nil
@@ -192,7 +192,7 @@ func (s *Service) Refresh(ctx context.Context, items ...*Item) error {
 // CheckCopy gives an item from the book today's concerns or, if no node answers, says that it is not checked.
 func (s *Service) CheckCopy(ctx context.Context, item *Item) error {
 	var f *records.Record
-	err := records.AwaitNews(ctx, s.Book, func(ctx context.Context) (err error) {
+	err := records.AwaitNews(ctx, s.Book, s.Client, func(ctx context.Context) (err error) {
 		f, err = s.records.Fetch(ctx, item.ID, nil, 0)
 		return err
 	})

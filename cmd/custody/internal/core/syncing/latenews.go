@@ -18,7 +18,7 @@ func (u *update) findLateNews(ctx context.Context) {
 	if mark.Version < signed.Version2 || since == u.size {
 		return
 	}
-	_ = records.AwaitNews(ctx, u.Book, func(ctx context.Context) error {
+	_ = records.AwaitNews(ctx, u.Book, u.Client, func(ctx context.Context) error {
 		changed, err := u.Client.ListChangedSummaries(ctx, u.Book.Party, since)
 		if err == nil {
 			changed.All = changed.All || changed.Size < since // a recovery has shortened the ledger

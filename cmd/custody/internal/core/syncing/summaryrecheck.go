@@ -64,7 +64,7 @@ func (s *Syncer) recheckSummaries(ctx context.Context, items []ledger.ItemID) er
 	// Fetch the current summaries. If that fails under confidential trade, the missing summaries become stale. On an
 	// open ledger they are kept, because reading the items' entries instead would show nothing new.
 	var today map[ledger.ItemID]*signed.Summary
-	err = records.AwaitNews(ctx, s.Book, func(ctx context.Context) (err error) {
+	err = records.AwaitNews(ctx, s.Book, s.Client, func(ctx context.Context) (err error) {
 		today, err = s.Client.Summaries(ctx, due...)
 		return err
 	})

@@ -25,7 +25,7 @@ func FetchAdvisories(ctx context.Context, c *client.Client, proved *bundle.Repor
 	if len(proved.Items) == 0 {
 		return nil, nil
 	}
-	limited, cancel := context.WithTimeout(ctx, advisoriesTimeout)
+	limited, cancel := WhileSignersRun(ctx, c, advisoriesTimeout)
 	defer cancel()
 	_, lists, err := c.BundleAdvisories(limited, proved)
 	if errors.Is(err, client.ErrTampered) {

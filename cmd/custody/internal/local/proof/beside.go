@@ -49,7 +49,7 @@ func FetchSummaries(ctx context.Context, c *client.Client, proved *bundle.Report
 	if len(proved.Items) == 0 {
 		return nil, 0, nil
 	}
-	limited, cancel := context.WithTimeout(ctx, advisoriesTimeout)
+	limited, cancel := WhileSignersRun(ctx, c, advisoriesTimeout)
 	defer cancel()
 	file, count, err := fetchSummaries(limited, c, proved)
 	if errors.Is(err, client.ErrTampered) {

@@ -141,7 +141,7 @@ const (
 // SignedSummaries is like client.Summaries, but returns nil on an open ledger while too few nodes sign.
 // The caller then reads the entries.
 func SignedSummaries(ctx context.Context, c *client.Client, ids ...ledger.ItemID) (map[ledger.ItemID]*signed.Summary, error) {
-	limited, cancel := context.WithTimeout(ctx, summariesTimeout+time.Duration(len(ids))*summaryTimeout)
+	limited, cancel := WhileSignersRun(ctx, c, summariesTimeout+time.Duration(len(ids))*summaryTimeout)
 	defer cancel()
 	found, err := c.Summaries(limited, ids...)
 	if err == nil || errors.Is(err, client.ErrTampered) || ctx.Err() != nil {
@@ -158,14 +158,14 @@ func SignedSummaries(ctx context.Context, c *client.Client, ids ...ledger.ItemID
 
 // SignedSummariesAsOf is client.SummariesAsOf with the timeout of SignedSummaries.
 func SignedSummariesAsOf(ctx context.Context, c *client.Client, cutOffs map[ledger.ItemID]uint64) (map[ledger.ItemID]*signed.Summary, error) {
-	ctx, cancel := context.WithTimeout(ctx, summariesTimeout+time.Duration(len(cutOffs))*summaryTimeout)
+	ctx, cancel := WhileSignersRun(ctx, c, summariesTimeout+time.Duration(len(cutOffs))*summaryTimeout)
 	defer cancel()
 	return c.SummariesAsOf(ctx, cutOffs)
 }
 
 // CheckSigning tells why SignedSummaries gave none of an item. It returns nil if the nodes do sign summaries.
 func CheckSigning(ctx context.Context, c *client.Client, item ledger.ItemID) error {
-	limited, cancel := context.WithTimeout(ctx, summariesTimeout)
+	limited, cancel := WhileSignersRun(ctx, c, summariesTimeout)
 	defer cancel()
 	if _, err := c.Summaries(limited, item); err != nil {
 		return fault.New(NoSummary, "", "too few associations sign summaries just now: %w", err)

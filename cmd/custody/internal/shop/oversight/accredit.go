@@ -80,11 +80,13 @@ func (s *Service) standingAccreditation(ctx context.Context, party ledger.PartyI
 // DraftOvertaken is the code of the error for the draft of an accreditation that would end a part of a later one.
 const DraftOvertaken fault.Code = "draft-overtaken"
 
-// CheckDraft returns an error if a decision that was recorded after a draft was made forbids signing that draft.
+// CheckDraft returns an error if a decision that was recorded after a draft was made, or another draft, forbids signing that draft.
 func (s *Service) CheckDraft(ctx context.Context, draft *ledger.Event) error {
 	switch body := draft.Body.(type) {
 	case *custodyv1.Recall:
 		return s.checkNotRecalled(ctx, body, draft.ID)
+	case *custodyv1.Dismiss:
+		return s.checkNoDraftUndoes(ctx, ledger.EventID(body.Event))
 	case *custodyv1.PartyRecover:
 		return s.checkNotice(ctx, body, draft.ID)
 	case *custodyv1.Accredit:

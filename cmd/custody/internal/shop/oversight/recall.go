@@ -69,28 +69,36 @@ func (s *Service) PlanRecall(ctx context.Context, r Recall) (*planning.Plan, err
 // RecalledAlready is the code of the error for a recall that is in force with the same ground.
 const RecalledAlready fault.Code = "recalled-already"
 
-// checkNotRecalled returns an error if another event than self has recalled the same on the same ground, and was not lifted.
-func (s *Service) checkNotRecalled(ctx context.Context, r *custodyv1.Recall, self ledger.EventID) error {
+// findRecall returns the entry of a recall that is in force and fits, or nil.
+func (s *Service) findRecall(ctx context.Context, fits func(ledger.EventID, *custodyv1.Recall) bool) (*client.Entry, error) {
 	request := &custodyv1.ListCasesRequest{Kind: custodyv1.CaseKind_CASE_KIND_RECALL}
 	for {
 		cases, next, err := s.core.Client.ListCases(ctx, request)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for _, c := range cases {
-			earlier, ok := c.Entry.Event.Body.(*custodyv1.Recall)
-			if ok && c.Entry.Event.ID != self && isSameRecall(earlier, r) {
-				return fault.New(RecalledAlready, "", "the recall of %s (%s) is in force already, since %s; nothing more needs to be signed",
-					format.Recalled(earlier), vocabulary.Word(r.Ground), telling.Day(c.Entry.RecordedAt))
+			if recall, ok := c.Entry.Event.Body.(*custodyv1.Recall); ok && fits(c.Entry.Event.ID, recall) {
+				return &c.Entry, nil
 			}
 		}
 		if request.PageToken = next; len(next) == 0 {
-			return nil
+			return nil, nil
 		}
 	}
 }
 
-// RecallDrafted is the code of the warning that a draft of the same recall waits for a signature.
+// checkNotRecalled returns an error if another event than self has recalled the same on the same ground, and was not lifted.
+func (s *Service) checkNotRecalled(ctx context.Context, r *custodyv1.Recall, self ledger.EventID) error {
+	earlier, err := s.findRecall(ctx, func(id ledger.EventID, other *custodyv1.Recall) bool { return id != self && isSameRecall(other, r) })
+	if earlier == nil {
+		return err
+	}
+	return fault.New(RecalledAlready, "", "the recall of %s (%s) is in force already, since %s; nothing more needs to be signed",
+		format.Recalled(earlier.Event.Body.(*custodyv1.Recall)), vocabulary.Word(r.Ground), telling.Day(earlier.RecordedAt))
+}
+
+// RecallDrafted is the code of the warning or error that a draft of the same recall waits for a signature.
 const RecallDrafted fault.Code = "recall-drafted"
 
 // OpenRecallDrafts returns the association's drafts of recalls that can still be signed.
@@ -105,17 +113,40 @@ func (s *Service) OpenRecallDrafts(ctx context.Context) ([]*outbox.PostedDraft, 
 	}), err
 }
 
-// warnOfOpenDraft warns if a draft of the same recall can still be signed, and a node can tell.
-func (s *Service) warnOfOpenDraft(ctx context.Context, p *planning.Plan, r *custodyv1.Recall) {
+// draftsThatMayRecall is OpenRecallDrafts for a decision, which a silent node must not hold up.
+func (s *Service) draftsThatMayRecall(ctx context.Context) []*outbox.PostedDraft {
 	ctx, cancel := context.WithTimeout(ctx, records.NewsTimeout)
 	defer cancel()
-	drafts, _ := s.OpenRecallDrafts(ctx) // a silent node must not hold up a recall
-	for _, d := range drafts {
+	drafts, _ := s.OpenRecallDrafts(ctx)
+	return drafts
+}
+
+// warnOfOpenDraft warns if a draft of the same recall can still be signed, and a node can tell.
+func (s *Service) warnOfOpenDraft(ctx context.Context, p *planning.Plan, r *custodyv1.Recall) {
+	for _, d := range s.draftsThatMayRecall(ctx) {
 		if isSameRecall(d.Received.Event.Body.(*custodyv1.Recall), r) {
 			p.Warn(business.Warning{Code: RecallDrafted, Routine: true, Message: "Your association has another draft of this recall (" +
 				d.Status + "). Withdraw or decline it, or it could bring the recall back after you have lifted it."})
 		}
 	}
+}
+
+// checkNoDraftUndoes refuses to lift a recall while the association has a draft of the same recall. The draft's signer
+// cannot be warned later, because an association's key reads no lifted recalls.
+func (s *Service) checkNoDraftUndoes(ctx context.Context, lifted ledger.EventID) error {
+	for _, d := range s.draftsThatMayRecall(ctx) {
+		entry, err := s.findRecall(ctx, func(id ledger.EventID, r *custodyv1.Recall) bool {
+			return id == lifted && isSameRecall(d.Received.Event.Body.(*custodyv1.Recall), r)
+		})
+		if err != nil {
+			return err
+		}
+		if entry != nil {
+			return fault.New(RecallDrafted, "", "another draft of this recall (%s) would bring it back once somebody signs; "+
+				"withdraw or decline that draft in your inbox, and then lift the recall", d.Status)
+		}
+	}
+	return nil
 }
 
 func isSameRecall(a, b *custodyv1.Recall) bool {
@@ -165,6 +196,9 @@ const ItemNotChecked fault.Code = "item-not-checked"
 func (s *Service) PlanDismissal(ctx context.Context, d Dismissal) (*planning.Plan, error) {
 	p, err := s.newJointPlan(ctx, "lifting a recall or warning", d.Second)
 	if err != nil {
+		return nil, err
+	}
+	if err := s.checkNoDraftUndoes(ctx, d.Event); err != nil {
 		return nil, err
 	}
 	event, err := s.core.Records.RecordedEvent(ctx, d.Event)

@@ -8,6 +8,9 @@ import (
 )
 
 func TestCutStoneLines(t *testing.T) {
+	if _, err := parseCutStone("4.10 oval, 2.35 cushion, 1.05 round"); err == nil || !strings.Contains(err.Error(), "on a line of its own") {
+		t.Errorf("three stones on one line: %v", err)
+	}
 	for line, want := range map[string]string{
 		"4.10":                                "mass=4.10ct",
 		"4.10 ct oval":                        "mass=4.10ct shape=oval",
