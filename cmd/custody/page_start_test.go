@@ -320,6 +320,10 @@ func askForNewKeys(c *clickedComputer, office *desktop, lost enroll.RecoveryShee
 	c.press("[name=printed]")
 	c.Click("Continue")
 	c.comesTo("new key is not in force yet")
+	c.Click("Unlock it", "Continue")
+	c.enter("Passphrase", pagePassphrase)
+	c.Click("Unlock", "Today")
+	c.comesTo("it can sign your second file")
 }
 
 // joinAcrossRestarts adds a second business to a computer, and quits at each step.

@@ -50,7 +50,7 @@ func TestShopOpensOnceItsAssociationHasReplacedItsKeys(t *testing.T) {
 			t.Errorf("the sync says %v, want %q", err, text)
 		}
 	}
-	wantWait("No node has shown that " + sheet.Association + " has signed")
+	wantWait("has not seen yet that " + sheet.Association + " has signed")
 	due := g.Record(notice)[0].RecordedAt + uint64(rules.NoticePeriod.Milliseconds())
 	wantWait(telling.Day(due))
 	g.Record(must(must(old.Session()).Sign(&custodyv1.PartyObject{Party: party[:]})))

@@ -126,5 +126,8 @@ func (r ordersResult) Text(w io.Writer) {
 		for _, c := range q.Choices {
 			fmt.Fprintf(w, "  %s: --answer %s\n", c.Label, words.Quote(string(c.Answer)))
 		}
+		if q.Code == till.AskZone {
+			fmt.Fprintf(w, "  Another zone: the same answer, with its name in place of %q\n", orderfile.OwnZone)
+		}
 	}
 }

@@ -50,7 +50,7 @@ const (
 func KeysAwaitedText(c book.Condition, now time.Time) string {
 	const wait = "This computer's new key is not in force yet, so your goods do not appear here. "
 	if c.Since.IsZero() {
-		return wait + "No node has shown that " + c.Detail + " has signed your first file. Call them if you have sent it."
+		return wait + "This computer has not seen yet that " + c.Detail + " has signed your first file. Call them if you have sent it."
 	}
 	due := c.Since.Add(rules.NoticePeriod)
 	if last := due.Add(rules.CompletionPeriod); now.After(last) {

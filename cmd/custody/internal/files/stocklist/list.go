@@ -159,7 +159,7 @@ func (f *File) Read(answers dialog.Answers) (*List, error) {
 	}
 	l.Preview.AskProposals()
 	if l.HasPurchases() && l.answers[dialog.KeyAcquired] == "" {
-		l.Preview.Warn(readout.Place{}, "the list speaks of purchases", "").Remedy = &readout.Remedy{
+		l.Preview.Warn(readout.Place{}, "the list has invoices or dates of purchase", "").Remedy = &readout.Remedy{
 			When: "for goods bought since your records began", Statement: "I bought these goods since my records began",
 			Key: dialog.KeyAcquired, Value: "bought-from-non-member",
 		}

@@ -70,8 +70,7 @@ func questionOf(asked orderfile.Question) *Question {
 		q.reason = fmt.Sprintf("the number in its column %q may change its price", asked.Word)
 	case orderfile.AskZone:
 		q.Code = AskZone
-		q.Text = fmt.Sprintf("Which time zone is %q? If it is not the shop's own, give a name such as America/Denver "+
-			"in the file, or with --answer in place of %q.", asked.Word, orderfile.OwnZone)
+		q.Text = fmt.Sprintf("Which time zone is %q? For another than the shop's own, write a name such as America/Denver in the file.", asked.Word)
 		q.reason = fmt.Sprintf("the time zone %q is not known", asked.Word)
 	}
 	q.Text += " Your book keeps the answer."
