@@ -65,6 +65,8 @@ func TestRestockByPageAndCommand(t *testing.T) {
 	line := url.QueryEscape(hiddenInput.FindStringSubmatch(row)[2])
 	job, _ = d.post("do/ship", "kind=sale&to=Example+Shop&membership=not-a-member&price=90+USD&line="+line+"&request-id="+rand.Text())
 	wantText(t, d.replies(job), "scan the tag of the piece that you mean")
+	_, row = pageGet(d.Address + "shipping-line?code=" + line[:6])
+	wantText(t, row, `value="`+strings.Split(line, "+")[0]+`"`)
 
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)

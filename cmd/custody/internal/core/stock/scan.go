@@ -15,7 +15,7 @@ import (
 )
 
 // Scanned returns the item of a tag, label, id, stock number or report number. Unlike ResolveItem it asks no node,
-// and takes no name or part of an id, which a stray barcode could match.
+// and takes no name, and no part of an id other than the short id that messages show. A stray barcode could match those.
 func (s *Service) Scanned(text string) (*Item, error) {
 	text = strings.TrimSpace(text)
 	if text == "" || len(text) > parse.ScanBytesMax {
@@ -25,7 +25,7 @@ func (s *Service) Scanned(text string) (*Item, error) {
 		return s.Item(id)
 	}
 	byNumber := func(text string) ([]*book.Row, error) { return s.byNumber(text, nil) }
-	for _, find := range []func(string) ([]*book.Row, error){s.byScan, byNumber, s.byReference} {
+	for _, find := range []func(string) ([]*book.Row, error){s.byScan, byNumber, s.byReference, s.byShortID} {
 		rows, err := find(text)
 		if err != nil {
 			return nil, err
@@ -40,6 +40,13 @@ func (s *Service) Scanned(text string) (*Item, error) {
 		return s.Item(id)
 	}
 	return nil, fault.New(business.UnknownItem, "", "%w: none of your goods has the code %.60q%s", business.ErrUnknown, text, TypoHint(text))
+}
+
+// byShortID finds the item whose short id is exactly a text.
+func (s *Service) byShortID(text string) ([]*book.Row, error) {
+	prefix := strings.ToUpper(text)
+	rows, err := s.Book.Rows(book.WithPrefix(prefix))
+	return slices.DeleteFunc(rows, func(row *book.Row) bool { return s.ShortID(row.ID) != prefix }), err
 }
 
 // TypoHint returns a clause to append if a code looks like a mistyped tag, or "".
