@@ -256,7 +256,8 @@ func (r *planner) restoreValues(l *Line, changed bool) error {
 		}
 	}
 	l.will(words.Join(": ", restoreBook, restored(l.step)), nil)
-	l.Caveat = words.After("Your papers, screening and buyers no longer get this: ", strings.Join(endedWarnings(l.step), "; "))
+	const ended = "A buyer that has accepted goods with this warning keeps it, but your papers and screening no longer have it: "
+	l.Caveat = words.After(ended, strings.Join(endedWarnings(l.step), "; "))
 	return nil
 }
 

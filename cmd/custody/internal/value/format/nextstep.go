@@ -64,7 +64,7 @@ func NextStep(c summary.Concern) string {
 	}
 	if IsMention(c) {
 		return "Ask the supplier what it means, and tell any buyer. The warning ends when a new answer gives that name as the origin, " +
-			"or when the business that took the answer undoes it."
+			"or when the business that took the answer undoes it before the goods are sold with that warning."
 	}
 	return concernSteps[c.Code]
 }
