@@ -26,6 +26,7 @@ import (
 // mailWith returns a made-up message, sent on a day of January 2026, with files attached as file-1 and so on.
 func mailWith(day int, files ...[]byte) []byte {
 	text := fmt.Sprintf("Date: %d Jan 2026 09:00 +0000\nContent-Type: multipart/mixed; boundary=outer\n\n", day)
+	text += "--outer\nContent-Type: text/plain\n\nHere is our answer.\n> Do you buy from Russia?\n"
 	for n, file := range files {
 		text += fmt.Sprintf("--outer\nContent-Type: application/octet-stream; name=file-%d\nContent-Transfer-Encoding: base64\n\n%s\n",
 			n+1, base64.StdEncoding.EncodeToString(file))

@@ -28,15 +28,32 @@ type workbook struct {
 
 func readWorkbook(content []byte) (sheets []*Sheet, err error) {
 	defer func() {
-		if fault := recover(); fault != nil { // a damaged file is no reason to crash
-			err = fmt.Errorf("%v", fault)
-		}
 		if errors.Is(err, ErrTooLarge) {
 			sheets = nil
 		} else if err != nil {
 			sheets, err = nil, fmt.Errorf("this is a ZIP archive or a damaged workbook (%w); unpack it, or save the list as .xlsx again", err)
 		}
 	}()
+	defer panicAsError(&err)
+	w, err := openWorkbook(content)
+	if err != nil {
+		return nil, err
+	}
+	top, err := w.related("")
+	if errors.Is(err, ErrTooLarge) { // it may be missing: some programs rely on the usual name
+		return nil, err
+	}
+	return w.sheets(cmp.Or(top["officeDocument"], "/xl/workbook.xml"))
+}
+
+// panicAsError must be deferred. A damaged file is no reason to crash.
+func panicAsError(err *error) {
+	if fault := recover(); fault != nil {
+		*err = fmt.Errorf("%v", fault)
+	}
+}
+
+func openWorkbook(content []byte) (*workbook, error) {
 	// Package zip loads every directory entry, whatever count the archive states.
 	if err := checkLimit(bytes.Count(content, []byte("PK\x01\x02")), partsMax, "sheets and pictures"); err != nil {
 		return nil, err
@@ -49,11 +66,7 @@ func readWorkbook(content []byte) (sheets []*Sheet, err error) {
 	for _, part := range archive.File {
 		w.parts[partName("", part.Name)] = part
 	}
-	top, err := w.related("")
-	if errors.Is(err, ErrTooLarge) { // it may be missing: some programs rely on the usual name
-		return nil, err
-	}
-	return w.sheets(cmp.Or(top["officeDocument"], "/xl/workbook.xml"))
+	return w, nil
 }
 
 // partName resolves a reference from a folder, whatever its case and slashes.

@@ -129,11 +129,16 @@ type Withheld struct {
 
 // RowError says why a row of a returned request cannot be used.
 type RowError struct {
-	Row     int    `json:"row"` // in the sheet
+	Row     int    `json:"row"` // in the sheet; 0 for a text that is in no cell
 	Message string `json:"message"`
 }
 
-func (e RowError) String() string { return fmt.Sprintf("row %d: %s", e.Row, e.Message) }
+func (e RowError) String() string {
+	if e.Row == 0 {
+		return "the file: " + e.Message
+	}
+	return fmt.Sprintf("row %d: %s", e.Row, e.Message)
+}
 
 func newAnswer(supplier string, files ...book.File) *Answer {
 	return &Answer{Supplier: supplier, files: files, Errors: []RowError{}, Remarks: []string{}, Standing: []StandingAnswer{}}

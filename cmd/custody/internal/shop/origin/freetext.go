@@ -24,7 +24,8 @@ const UnreadText fault.Code = "unread-text"
 type requestTexts map[string]bool
 
 func newRequestTexts(materials []*Material) requestTexts {
-	own := requestTexts{"": true, "row": true, "rows": true} // an invoice's row counts the rows below it
+	// An invoice's row counts the rows below it, and spreadsheet programs add a footer with the page's number.
+	own := requestTexts{"": true, "row": true, "rows": true, "page": true, "pageof": true}
 	for _, m := range materials {
 		texts := []string{m.goods, inquiry.LooseGoods(m.goods), m.invoiceGoods(), m.Name, m.Quantity, m.Stock, m.SupplierStock, m.Invoice}
 		for _, text := range texts {
@@ -61,17 +62,17 @@ func (a *Answer) readFreeText(t inquiry.Table, materials []*Material, supplierNa
 	isNews := func(text string) bool { return a.ownNames.listedInText(text) != nil }
 	a.Unread = slices.Clone(t.Unread)
 	isShown := map[string]bool{"": true} // suppliers copy one remark down a whole column
-	show := func(line int, text string) {
+	show := func(place, text string) {
 		if !isShown[text] {
 			isShown[text] = true
-			a.Unread = append(a.Unread, fmt.Sprintf("row %d says %q", line, text))
+			a.Unread = append(a.Unread, fmt.Sprintf("%s says %q", place, text))
 		}
 	}
 
 	t.Rows = slices.Clone(t.Rows)
 	for i, row := range t.Rows {
 		cells := own.addedTo(row)
-		show(row.Line, words.Join("; ", append(slices.Clone(cells), row.Remarks)...))
+		show(fmt.Sprint("row ", row.Line), words.Join("; ", append(slices.Clone(cells), row.Remarks)...))
 		for _, name := range []string{row.Producer, row.Refiner, row.RefinerID} {
 			if name != "" && a.ownNames.match(name).Listed == "" { // as in "a Russian refinery"
 				cells = append(cells, name)
@@ -89,15 +90,15 @@ func (a *Answer) readFreeText(t inquiry.Table, materials []*Material, supplierNa
 		return slices.ContainsFunc(supplierNames, func(own string) bool { return equalNames(name, own) })
 	}
 	if len(t.Addressees) > 0 && !slices.ContainsFunc(t.Addressees, isSupplier) { // the supplier has added to the title
-		notes = append(notes, inquiry.Note{Line: 1, Text: t.Addressees[len(t.Addressees)-1]})
+		notes = append(notes, inquiry.Note{Line: 1, Place: "the title", Text: t.Addressees[len(t.Addressees)-1]})
 	}
 	for _, note := range notes {
-		show(note.Line, note.Text)
+		show(note.Place, note.Text)
 	}
 	return t.Filled(), slices.DeleteFunc(notes, func(note inquiry.Note) bool { return !isNews(note.Text) })
 }
 
 func unreadWarning(unread string) business.Warning {
 	return business.Warning{Code: UnreadText, Message: "Read this yourself, because the program does not understand free text: " + unread +
-		". If that changes the origin of any goods, do not record this file; type the answer in instead."}
+		". If it gives another origin for any goods, type that answer in first."}
 }

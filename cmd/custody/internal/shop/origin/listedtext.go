@@ -29,9 +29,11 @@ var (
 	// These match words in small letters, with one space between them.
 	hedge = lazyregexp.New(`\b(except|excepting|exception|but|apart|besides|other than|unless|mostly|mainly|partly|however|although|false|untrue)\b|` +
 		`\bno (these|they|this|it|we|our|the|from|mined)\b`)
-	confirmation = lazyregexp.New(`^we (confirm|certify|declare)( that)? `)
+	confirmation = lazyregexp.New(`^we (hereby )?(confirm|certify|declare)( that)? `)
 	compliance   = lazyregexp.New(`^((we|all|the|these|our|goods|stones|diamonds|are|is|fully) )*(comply|complies|compliant|in compliance) with ` +
 		`((the|all|us|eu|uk|g7|and) )*(sanctions|ban) (on|against) `)
+	furtherAssurance = lazyregexp.New(` and ((fully|are|is) )*(comply|complies|compliant|in compliance) with ` +
+		`((the|all|applicable|current|us|eu|uk|g7|and) )*(sanctions|regulations|requirements)$`)
 	style = lazyregexp.New(`\brussian ((cut )?settings?|wedding (ring|band)s?)\b`)
 
 	negations = strings.Fields("no not non none never neither without free")
@@ -102,7 +104,8 @@ func (n *OwnNames) listedInText(text string) (all []string) {
 	for _, clause := range betweenClauses.Split(text, -1) {
 		clause = strings.Join(parse.Words(clause), " ")
 		isHedged = isHedged || hedge.MatchString(clause)
-		clause = compliance.ReplaceAllString(confirmation.ReplaceAllString(clause, ""), "no ")
+		clause = furtherAssurance.ReplaceAllString(confirmation.ReplaceAllString(clause, ""), "")
+		clause = compliance.ReplaceAllString(clause, "no ")
 		names, others := n.sortWords(strings.Fields(style.ReplaceAllString(clause, "style")))
 		if isDenial := len(others) == 1 && slices.Contains(negations, others[0]); isDenial {
 			denied = append(denied, names...)

@@ -93,13 +93,13 @@ func (r *answerReader) placeNotes(notes []inquiry.Note, rows []inquiry.Answered,
 			}
 		}
 		if len(r.mentions) > before {
-			r.Errors = append(r.Errors, RowError{note.Line, fmt.Sprintf("%s outside the table, %.300q. %s",
-				r.mentions[before].Mentioned, note.Text, remarkAdvice)})
+			r.Errors = append(r.Errors, RowError{note.Line, fmt.Sprintf("%s outside the table: %s says %.300q. %s",
+				r.mentions[before].Mentioned, note.Place, note.Text, remarkAdvice)})
 		}
 	}
 }
 
-const remarkAdvice = "If that is about these goods, put the name in its column; if not, undo this answer and delete the remark"
+const remarkAdvice = "If that is about these goods, put the name in its column; if not, undo this answer, and import the workbook without that text"
 
 // remarkOnLastingMentions tells of the mentions on the answered goods that the answer does not end.
 func (a *Answer) remarkOnLastingMentions(b *book.Book) error {

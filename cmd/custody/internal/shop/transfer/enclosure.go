@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"errors"
@@ -46,7 +47,7 @@ func ReadContents(f book.File, encoding string) Contents {
 	} else {
 		return contentsOfFile(f, encoding)
 	}
-	r := &mailReader{file: f, encoding: encoding}
+	r := &mailReader{file: f, encoding: encoding, letters: map[*parse.Message]string{}}
 	r.readParts(unpacked.parts)
 	r.addTables()
 	if r.Enclosures == nil && unpacked.damage == nil {
@@ -117,6 +118,7 @@ type mailReader struct {
 	file     book.File
 	encoding string
 	tables   []attachedTable
+	letters  map[*parse.Message]string // their plain text
 }
 
 // attachedTable is a part with the table of a request.
@@ -176,9 +178,11 @@ func (r *mailReader) fileOf(part parse.MailPart) book.File {
 }
 
 func (r *mailReader) leaveOut(part parse.MailPart) {
-	if part.Name != "" { // The text of a message has no name.
-		r.LeftOut = append(r.LeftOut, part.Name)
+	if part.Name == "" { // The text of a message has no name.
+		r.letters[part.Message] += string(part.Content) + "\n"
+		return
 	}
+	r.LeftOut = append(r.LeftOut, part.Name)
 }
 
 // addTables adds an enclosure for each answer. The tables that one message has of one request are one answer, because
@@ -209,8 +213,10 @@ func (r *mailReader) addTables() {
 			}
 		}
 		var whole inquiry.Table
-		if zippedAttachments(first.Message.Content) == nil {
-			whole.Unread = []string{"the e-mail may have text beside the workbook"}
+		if letter, hasText := r.letters[first.Message]; hasText {
+			whole.AddLetter(letter)
+		} else if bytes.Contains(first.Message.Content, []byte("text/html")) {
+			whole.Unread = []string{"the e-mail has its text only as a web page"}
 		}
 		for _, table := range answer {
 			whole.Rows = append(whole.Rows, table.Rows...)

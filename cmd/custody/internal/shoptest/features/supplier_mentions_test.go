@@ -116,7 +116,7 @@ func TestRemarkDoesNotExceptGoodsFromBadNewsOnTheirInvoice(t *testing.T) {
 }
 
 // planWorkbook asks a supplier, and plans the workbook with some cells filled in. Row 7 is that of the first invoice.
-func (b *bench) planWorkbook(supplier string, cells map[string]string) (*origin.Answer, error) {
+func (b *bench) planWorkbook(supplier string, cells map[string]string, edits ...func(*excelize.File) error) (*origin.Answer, error) {
 	q := Must(b.Supplier.PlanInquiry(Must(b.Fresh().Supplier.GapsOf(supplier)), ""))
 	Must(0, b.Supplier.KeepInquiries(q))
 	w := Must(excelize.OpenReader(bytes.NewReader(q.Workbook)))
@@ -125,6 +125,9 @@ func (b *bench) planWorkbook(supplier string, cells map[string]string) (*origin.
 		sheet, cell, _ := strings.Cut(place, "!")
 		Must(w.NewSheet(sheet))
 		Must(0, w.SetCellStr(sheet, cell, strings.ReplaceAll(text, "OLD", Must(w.GetCellValue(sheet, cell)))))
+	}
+	for _, edit := range edits {
+		Must(0, edit(w))
 	}
 	file := book.File{Name: "answer.xlsx", Data: Must(w.WriteToBuffer()).Bytes()}
 	return b.Fresh().Supplier.PlanReturned(b.t.Context(), Must(origin.ReadReturned(file, "")))
@@ -167,6 +170,38 @@ func TestFreeTextIsADoubtInAnyLanguage(t *testing.T) {
 
 	plain := Must(b.planWorkbook(Castings, map[string]string{"Origin!I7": "Canada", "Origin!O7": "yes", "Origin!B8": "1/2/2027"}))
 	WantEqual(t, "doubts without free text", len(plain.Doubts()), 0)
+}
+
+func TestTextOutsideTheCellsIsRead(t *testing.T) {
+	b := newBench(t)
+	b.buy("D-1", Castings, unknownStone)
+	const text = "Some are from Russia"
+	canada, runs := map[string]string{"Origin!I7": "Canada"}, []excelize.RichTextRun{{Text: text}}
+	footer := func(text string) func(*excelize.File) error {
+		return func(w *excelize.File) error {
+			return w.SetHeaderFooter("Origin", &excelize.HeaderFooterOptions{OddFooter: `&C&"Times New Roman,Regular"&12` + text})
+		}
+	}
+	for place, edit := range map[string]func(*excelize.File) error{
+		"comment": func(w *excelize.File) error {
+			return w.AddComment("Origin", excelize.Comment{Cell: "I7", Paragraph: runs})
+		},
+		"text box": func(w *excelize.File) error {
+			return w.AddShape("Origin", &excelize.Shape{Cell: "A12", Type: "rect", Paragraph: runs})
+		},
+		"footer": footer(text),
+	} {
+		a := Must(b.planWorkbook(Castings, canada, edit))
+		WantEqual(t, place, fault.CodeOf(a.Refusal()), origin.AnswerHasErrors)
+		WantText(t, fmt.Sprint(a.Unread), text)
+	}
+
+	// LibreOffice adds both to every workbook.
+	emptyDrawing := func(w *excelize.File) error {
+		w.Pkg.Store("xl/drawings/drawing1.xml", []byte(`<xdr:wsDr xmlns:xdr="example"></xdr:wsDr>`))
+		return nil
+	}
+	WantEqual(t, "doubts", len(Must(b.planWorkbook(Castings, canada, emptyDrawing, footer("Page &P"))).Doubts()), 0)
 }
 
 func TestUndoNamesTheWarningsOfARefusedAnswer(t *testing.T) {

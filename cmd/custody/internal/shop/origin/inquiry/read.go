@@ -1,8 +1,6 @@
 package inquiry
 
 import (
-	"archive/zip"
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -41,7 +39,7 @@ type Table struct {
 	Rows []Answered
 	// Damaged has the rows that name goods, and have neither a readable reference nor a reply.
 	Damaged []Answered
-	// Notes has the cells outside the rows, on all sheets, apart from the title, the instructions and the choices.
+	// Notes has the texts outside the rows, on all sheets, apart from the title, the instructions and the choices.
 	Notes []Note
 	// Unread names the parts of the file that may have text, and that the program cannot quote.
 	Unread []string
@@ -53,10 +51,11 @@ type Table struct {
 	EncodingNote string
 }
 
-// Note has the cells of one line that belong to no row of the table.
+// Note is a text that belongs to no row of the table.
 type Note struct {
-	Line int // in its sheet, from 1
-	Text string
+	Line  int    // in its sheet, from 1; 0 for a text that is in no cell
+	Place string // such as "the e-mail"
+	Text  string
 }
 
 // Filled returns the rows that have a reply, a remark or a state.
@@ -92,8 +91,10 @@ func ReadTable(content []byte, encoding string) (t Table, err error) {
 		}
 		if len(others) < len(sheets) { // a file without a request may be a stock list
 			t.addOtherSheets(others)
-			if hasAnnotations(file) {
-				t.Unread = append(t.Unread, "the workbook may have comments on cells, text boxes or pictures")
+			if sheets[0].Format.Workbook {
+				if err := t.addAnnotations(file); err != nil {
+					return Table{}, err
+				}
 			}
 		}
 	}
@@ -103,16 +104,29 @@ func ReadTable(content []byte, encoding string) (t Table, err error) {
 	return t, nil
 }
 
-// hasAnnotations reports whether a file is a workbook with content that lies in no cell.
-func hasAnnotations(file []byte) bool {
-	workbook, err := zip.NewReader(bytes.NewReader(file), int64(len(file)))
+func (t *Table) addAnnotations(workbook []byte) error {
+	annotations, err := sheet.ReadAnnotations(workbook)
 	if err != nil {
-		return false // delimited text
+		return fmt.Errorf("the workbook's comments or text boxes cannot be read: %w", err)
 	}
-	return slices.ContainsFunc(workbook.File, func(part *zip.File) bool {
-		isFolder := part.FileInfo().IsDir()
-		return !isFolder && (strings.HasPrefix(part.Name, "xl/comments") || strings.HasPrefix(part.Name, "xl/drawings/"))
-	})
+	for _, text := range annotations.Texts {
+		t.Notes = append(t.Notes, Note{Place: "a comment, text box, header or footer", Text: words.OneLine(text)})
+	}
+	if annotations.HasPictures {
+		t.Unread = append(t.Unread, "the workbook has pictures")
+	}
+	return nil
+}
+
+// AddLetter adds the plain text of the e-mail that the table came with, apart from the lines that it quotes.
+func (t *Table) AddLetter(text string) {
+	var own []string
+	for line := range strings.Lines(strings.ToValidUTF8(text, "?")) {
+		if !strings.HasPrefix(line, ">") {
+			own = append(own, strings.TrimSpace(line))
+		}
+	}
+	t.Notes = append(t.Notes, Note{Place: "the e-mail", Text: words.OneLine(strings.Join(own, " "))})
 }
 
 func (t *Table) addOtherSheets(sheets []*sheet.Sheet) {
@@ -122,13 +136,13 @@ func (t *Table) addOtherSheets(sheets []*sheet.Sheet) {
 			if isChoice := isCountry || row.Cell(0) == unknownCountry; isChoice && s.Name == countrySheet {
 				row.Cells = row.Cells[1:]
 			}
-			t.addNotes(row)
+			t.addNotes(s, row)
 		}
 	}
 }
 
 // addNotes makes one note of a row, because a cell may answer the one before it, or take it back.
-func (t *Table) addNotes(row sheet.Row) {
+func (t *Table) addNotes(s *sheet.Sheet, row sheet.Row) {
 	instructions := Request{}.instructions()
 	var texts []string
 	for _, cell := range row.Cells {
@@ -143,7 +157,11 @@ func (t *Table) addNotes(row sheet.Row) {
 		separator = ": "
 	}
 	if texts != nil {
-		t.Notes = append(t.Notes, Note{row.Line, strings.Join(texts, separator)})
+		place := fmt.Sprintf("row %d", row.Line)
+		if s.Name != "" {
+			place += fmt.Sprintf(" of the sheet %.40q", s.Name)
+		}
+		t.Notes = append(t.Notes, Note{Line: row.Line, Place: place, Text: strings.Join(texts, separator)})
 	}
 }
 
@@ -223,10 +241,10 @@ func (t *Table) addSheet(s *sheet.Sheet) error {
 			t.Damaged = append(t.Damaged, a)
 		}
 		if row.Line != header.Line {
-			t.addNotes(row)
+			t.addNotes(s, row)
 		}
 	}
-	t.addNotes(unused)
+	t.addNotes(s, unused)
 	return nil
 }
 
