@@ -60,6 +60,8 @@ func questionOf(asked orderfile.Question) *Question {
 		return decimalQuestion
 	case orderfile.AskAmount:
 		return amountQuestion
+	case orderfile.AskTotals:
+		return totalsQuestion
 	case orderfile.AskRound:
 		return roundQuestion
 	case orderfile.AskPayment:

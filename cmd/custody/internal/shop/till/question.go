@@ -17,6 +17,7 @@ const (
 	AskNumberUsed  fault.Code = "order-number-used"
 	AskDecimal     fault.Code = "order-decimal-mark"
 	AskAmount      fault.Code = "order-total-disagrees"
+	AskTotals      fault.Code = "order-shared-total"
 	AskPayment     fault.Code = "order-unknown-payment"
 	AskColumn      fault.Code = "order-unread-column"
 	AskZone        fault.Code = "order-unknown-zone"
@@ -78,12 +79,17 @@ var (
 		Choices: []Choice{{"amount=total", "For the total"}, {"amount=price", "For the price less the discount"}},
 		reason:  "its total is not its price less its discount",
 	}
+	totalsQuestion = &Question{
+		Code: AskTotals, Text: "The rows of some receipts have one amount, and no prices. What is that amount for?",
+		Choices: []Choice{{"totals=line", "For its own line"}, {"totals=receipt", "For the whole receipt"}},
+		reason:  "its amount may be the total of its receipt",
+	}
 	roundQuestion = &Question{
 		Code: AskRound, Text: "Some amounts have a third decimal, and your book keeps two. Shall they be rounded?",
 		Choices: []Choice{{"round=yes", "Round them, so 14.505 is 14.51"}},
 		reason:  "an amount has a third decimal, and your book keeps two",
 	}
-	questions = []*Question{numberQuestion, refundedQuestion, earlyQuestion, decimalQuestion, amountQuestion, roundQuestion}
+	questions = []*Question{numberQuestion, refundedQuestion, earlyQuestion, decimalQuestion, amountQuestion, totalsQuestion, roundQuestion}
 )
 
 func (q *Question) offers(answer Answer) bool {

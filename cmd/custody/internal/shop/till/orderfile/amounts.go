@@ -191,7 +191,7 @@ func (r *reader) compareTotals(lines []Line, rows []record, all []figures, c col
 	}
 
 	isOther := func(cents uint64) bool { return cents != stated[0] && cents != 0 }
-	mayBeOfReceipt := len(rows) > 1 && !slices.ContainsFunc(stated, isOther) && !r.isHeaded(c, "linetotal", "itemtotal", "netsales")
+	mayBeOfReceipt := len(rows) > 1 && !slices.ContainsFunc(stated, isOther) && !r.isHeaded(c, lineAmountHeaders...)
 	fitting := []uint64{sum(lines), sum(lines) + taxes, sum(lines) + all[0].tax}
 	if r.isHeaded(c, "subtotal") {
 		fitting = append(fitting, gross)
@@ -220,6 +220,51 @@ func (r *reader) compareTotals(lines []Line, rows []record, all []figures, c col
 		}
 	}
 }
+
+// amountColumn returns the column that gives a row its price if the row has no price for one piece.
+func (r *reader) amountColumn(row record) column {
+	if r.isNet(row) {
+		return colNet
+	}
+	return colTotal
+}
+
+// hasSeveralAmounts reports whether the rows of goods on a receipt have different amounts.
+func (r *reader) hasSeveralAmounts(rows []record) bool {
+	var amounts []string
+	for _, row := range rows {
+		isLine := r.isGoodsRow(row) && !row.total
+		if text := r.cell(row, r.amountColumn(row)); isLine && mayBeMoney(text) {
+			amounts = append(amounts, strings.Trim(text, "-()")) // an exchange may have the amount with both signs
+		}
+	}
+	return len(slices.Compact(amounts)) > 1
+}
+
+// askAboutSharedAmount holds back the sales of a receipt whose rows have one amount and no prices. Many tills repeat the
+// receipt's total on each row, or give it on the first.
+func (r *reader) askAboutSharedAmount(lines []Line, rows []record) {
+	isKnownPerLine := r.hasLineAmounts || r.isTotalChosen || r.profile.Name != ""
+	if len(rows) < 2 || isKnownPerLine || r.first(rows, colUnitPrice) != "" || sum(lines) == 0 {
+		return
+	}
+	if r.isHeaded(r.amountColumn(rows[0]), lineAmountHeaders...) {
+		return
+	}
+	q := Question{Topic: AskTotals}
+	for i := range lines {
+		switch l := &lines[i]; {
+		case l.Kind != Sale:
+		case r.answer(q) == "":
+			l.ask(q)
+		case r.answer(q) == "receipt":
+			l.unclear("the file has only the total of its receipt; export the price of each line, or record the sale yourself")
+		}
+	}
+}
+
+// lineAmountHeaders never stand for the amount of a whole receipt.
+var lineAmountHeaders = []string{"linetotal", "itemtotal", "netsales"}
 
 // isNearOne reports whether an amount is one of some others, but for the rounding of each piece's price.
 func isNearOne(cents uint64, others []uint64, pieces uint64) bool {

@@ -80,6 +80,12 @@ var moneyCases = []moneyCase{
 	{"US", "price,payment", "100,Cash 40 Card 60", "", "100 USD, to check"},
 	{"US", "price,Total", "10,30|20,30", "", "10 USD|20 USD"},
 	{"US", "price,Total", "100,80|100,80", "amount=total", "unclear|unclear"},
+	{"US", "Total", "30|30", "", "asks totals|asks totals"},
+	{"US", "Subtotal", "30|", "", "asks totals|asks totals"},
+	{"US", "Total", "30|30", "totals=line", "30 USD|30 USD"},
+	{"US", "Total", "30|30", "totals=receipt", "unclear|unclear"},
+	{"US", "Total", "10|20", "", "10 USD|20 USD"},
+	{"US", "Line total", "30|30", "", "30 USD|30 USD"},
 	{"US", "price,Discount,Subtotal", "100,10,100", "", "90 USD"},
 
 	{"DE", "price,payment", "9,Barzahlung|9,Bar bei Abholung|9,Espèces|9,Contant|9,Contanti|9,Efectivo", "", strings.Repeat("|9 EUR, cash 9", 6)[1:]},

@@ -69,6 +69,7 @@ type Topic string
 const (
 	AskDecimal Topic = "decimal" // the answers are the keys of parse.StylesByMark
 	AskAmount  Topic = "amount"  // "total" or "price", whichever is right
+	AskTotals  Topic = "totals"  // "line" or "receipt", whichever the only column of prices is about
 	AskPayment Topic = "payment" // a means of payment, or parse.Unpaid
 	AskColumn  Topic = "column"  // ColumnHarmless or another of its group
 	AskZone    Topic = "zone"    // OwnZone, or a name that LoadZone knows
@@ -177,7 +178,9 @@ func Read(content []byte, o Options) (*File, error) {
 	if t.profile.Caveat != "" {
 		r.assume(t.profile.Caveat)
 	}
-	for _, rows := range r.orders() {
+	orders := r.orders()
+	r.hasLineAmounts = slices.ContainsFunc(orders, r.hasSeveralAmounts)
+	for _, rows := range orders {
 		f.rows = append(f.rows, read(rows)...)
 	}
 	if r.isDecimalOpen { // the other questions may follow from a misread amount

@@ -28,6 +28,7 @@ type reader struct {
 	isCurrencyGiven bool  // and not only that of the country
 	isDecimalOpen   bool  // an amount can be read in two ways
 	marksCompleted  bool  // some row has that status, so a blank one does not mean it
+	hasLineAmounts  bool  // the rows of some receipt differ in their amounts, so those are not the receipt's
 	err             error // concerns the whole file
 }
 

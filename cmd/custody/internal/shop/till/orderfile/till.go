@@ -35,6 +35,7 @@ func (r *reader) tillOrder(rows []record) (lines []Line) {
 			r.compareTotals(lines, goods, all, c)
 		}
 	}
+	r.askAboutSharedAmount(lines, goods)
 	means := r.first(goods, colMeans)
 	for i, row := range goods {
 		l := &lines[i]
