@@ -14,6 +14,7 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/sign"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary/spelling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -31,7 +32,7 @@ func Check(r *custodyv1.ItemRegister) (columnName string, err error) {
 // normalise changes case, takes separators out of codes, and sets the stage.
 func normalise(r *custodyv1.ItemRegister) {
 	if r.Description != nil {
-		Words(r.Description)
+		spelling.Description(r.Description)
 	}
 	for _, id := range r.OutsideIds {
 		Number(id)
@@ -51,23 +52,10 @@ func SetStage(r *custodyv1.ItemRegister) {
 	}
 }
 
-// Words writes a description in the case that the ledger knows.
-func Words(d *custodyv1.Description) {
-	d.Shape, d.Species = strings.ToLower(d.Shape), strings.ToLower(d.Species)
-	d.Clarity = grade(d.Clarity)
-	if d.Colour = strings.ToLower(d.Colour); letterGrades.MatchString(d.Colour) {
-		d.Colour = strings.ToUpper(d.Colour)
-	}
-}
-
-var letterGrades = lazyregexp.New(`^[a-z]( [a-z])*$`)
-
-var separatorsOut = strings.NewReplacer(" ", "", "-", "", ".", "", "/", "")
-
 // Number takes separators out of an outside id. The maker of a bar may have any name.
 func Number(id *custodyv1.OutsideId) {
 	name := id.Issuer
-	id.Issuer, id.Number = separatorsOut.Replace(strings.ToUpper(name)), separatorsOut.Replace(strings.ToUpper(id.Number))
+	id.Issuer, id.Number = spelling.Code(name), spelling.Code(id.Number)
 	if id.Kind == custodyv1.OutsideIdKind_OUTSIDE_ID_KIND_BAR_SERIAL && vocabulary.CheckOutsideID(id.Kind, id.Issuer, "1") != nil {
 		id.Issuer = screen.Stamp(name)
 	}
@@ -134,14 +122,6 @@ func shorterName(name, limit string, fits func(string) bool) error {
 		return fmt.Errorf("a name of at most %s; sanctions rules list this one or a similar one, so if it is that firm, write %q", limit, listed)
 	}
 	return fmt.Errorf("a name of at most %s; shorten it, and keep the words that tell the firm from others", limit)
-}
-
-// grade writes clarity grades such as VS1 and IF in upper case, words in lower.
-func grade(text string) string {
-	if len(text) <= 2 || strings.ContainsAny(text, "123") {
-		return strings.ToUpper(text)
-	}
-	return strings.ToLower(text)
 }
 
 // CheckSense finds what does not fit together.
@@ -218,7 +198,7 @@ func checkForm(r *custodyv1.ItemRegister) (field string, err error) {
 // CheckGrades returns an error if the ledger would refuse the shape, color or clarity of a description, which may be nil.
 func CheckGrades(d *custodyv1.Description) error {
 	grades := &custodyv1.Description{Shape: d.GetShape(), Colour: d.GetColour(), Clarity: d.GetClarity()}
-	Words(grades)
+	spelling.Description(grades)
 	field, err := checkForm(&custodyv1.ItemRegister{
 		Material: custodyv1.Material_MATERIAL_GEM, Form: custodyv1.Form_FORM_SINGLE,
 		Acquisition: custodyv1.Acquisition_ACQUISITION_PRODUCED, Description: grades,

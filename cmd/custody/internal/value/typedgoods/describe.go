@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger/telling"
 	"github.com/custodyledger/custodyledger/ledger/vocabulary"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary/spelling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -175,7 +176,7 @@ func ParseGoods(line string) (*Goods, error) {
 		}
 	}
 	if g.Description != nil {
-		Words(g.Description)
+		spelling.Description(g.Description)
 	}
 	if err := g.settleSpecies(); err != nil {
 		return nil, err

@@ -7,6 +7,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary/spelling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -14,7 +15,7 @@ var refinerID = lazyregexp.New(`^CID\d{6}$`)
 
 // RefinerID parses the id that the Responsible Minerals Initiative gives to a refiner.
 func RefinerID(text string) (string, error) {
-	id := separatorsOut.Replace(strings.ToUpper(text))
+	id := spelling.Code(text)
 	if !refinerID.MatchString(id) {
 		return "", errors.New("expected an RMI id: CID and six digits")
 	}

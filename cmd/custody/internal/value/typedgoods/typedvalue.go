@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary/spelling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -42,7 +43,7 @@ func graded(cell func(string) (string, error), field func(*custodyv1.Description
 	return func(g *Goods, text string) error {
 		alone := &custodyv1.Description{}
 		*field(alone) = spaced(text)
-		Words(alone)
+		spelling.Description(alone)
 		value := *field(alone)
 		if word, err := cell(value); err == nil && word != "" && word != "other" && word != value && !isPermitted(alone) {
 			value = word
