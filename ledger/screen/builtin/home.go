@@ -3,6 +3,11 @@ package builtin
 import (
 	"slices"
 	"strings"
+	"sync"
+
+	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/screen"
+	"github.com/custodyledger/custodyledger/ledger/summary"
 )
 
 // countriesOf has the countries and territories in which each of the built-in rules applies.
@@ -23,4 +28,30 @@ func Of(country string) string {
 		}
 	}
 	return ""
+}
+
+var homeScreeners = sync.OnceValue(func() map[string]*screen.Screener {
+	all := map[string]*screen.Screener{}
+	for name := range countriesOf {
+		all[name] = screen.NewScreener(Policy(name))
+	}
+	return all
+})
+
+// Flags returns one reason for each built-in rule of a country that flags goods at a time, in Unix milliseconds.
+// A rule that only leaves the goods undetermined gives none. The TypeScript package has a twin in importrules.ts.
+func Flags(goods *summary.Summary, country string, now uint64) (flags []screen.Reason) {
+	screener := homeScreeners()[Of(country)]
+	if screener == nil || screener.Stated(goods, now) == nil { // which is quick for most goods
+		return nil
+	}
+	for _, c := range screener.Summary(ledger.ItemID{}, goods, now, 0).Components {
+		for _, r := range c.Reasons {
+			isKnown := slices.ContainsFunc(flags, func(known screen.Reason) bool { return known.Rule == r.Rule })
+			if r.Rule != "" && r.Verdict == screen.Flagged && !isKnown {
+				flags = append(flags, r)
+			}
+		}
+	}
+	return flags
 }

@@ -1,18 +1,13 @@
 package builtin
 
 import (
-	"encoding/json"
-	"reflect"
 	"slices"
 	"strings"
 	"sync"
 
-	"google.golang.org/protobuf/reflect/protoreflect"
-
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/ledger/telling"
-	"github.com/custodyledger/custodyledger/ledger/vocabulary"
 )
 
 var parsed = sync.OnceValue(func() *screen.Policy {
@@ -63,32 +58,4 @@ func whoNames(goods *summary.Summary, o summary.Origin, name string) string {
 		return bySupplier
 	}
 	return "the record"
-}
-
-// ScriptTable returns what the check page's script needs to compute Listings. Its form may change.
-func ScriptTable() json.RawMessage {
-	var rules []map[string][]string
-	for _, r := range parsed().Rules {
-		rule := map[string][]string{
-			"materials": scriptNames(r.Materials), "metals": scriptNames(r.Metals), "species": r.Species, "only_from": r.OnlyFrom,
-			"mined_in": r.MinedIn, "party_countries": r.PartyCountries, "exported_from": r.ExportedFrom,
-			"processed_in": r.ProcessedIn, "customs_origin": r.CustomsOrigin, "mines": r.Mines, "producers": r.Producers,
-		}
-		for field, list := range rule {
-			rule[field] = append([]string{}, list...) // the script expects no null
-		}
-		// Many rules differ only in their days and sizes, which a listing ignores.
-		if !slices.ContainsFunc(rules, func(other map[string][]string) bool { return reflect.DeepEqual(other, rule) }) {
-			rules = append(rules, rule)
-		}
-	}
-	table, _ := json.Marshal(map[string]any{"rules": rules, "names": screen.NameTable()}) // of strings and numbers
-	return table
-}
-
-func scriptNames[E protoreflect.Enum](values []E) (names []string) {
-	for _, value := range values {
-		names = append(names, strings.ReplaceAll(vocabulary.Value(value), "-", "_"))
-	}
-	return names
 }

@@ -10,7 +10,7 @@ import (
 
 var screeners = sync.OnceValue(func() (all []*screen.Screener) {
 	for _, name := range []string{"us", "eu", "uk"} {
-		all = append(all, screen.NewScreener(Policy(name)))
+		all = append(all, homeScreeners()[name])
 	}
 	return all
 })

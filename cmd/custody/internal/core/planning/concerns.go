@@ -107,7 +107,7 @@ func (s *Planner) WarnOfConcerns(p *Plan, lines ...*stock.Item) {
 		p.Concerns = append(p.Concerns, l.ItemConcerns()...)
 		for _, c := range l.Concerns.Adverse() {
 			lacksRecord := c.Code == summary.NotChecked && c.Ground == summary.NoRecord
-			if lacksRecord && s.expectsNoRecord(l) {
+			if lacksRecord && s.expectsNoRecord(l) || records.IsHomeFlag(c) {
 				continue
 			}
 			tell := words.After(" ", l.NextStep(stock.SupplierWord{}, c))
@@ -210,7 +210,7 @@ func (s *Planner) WarnOfListed(p *Plan, lines ...*stock.Item) error {
 	for _, l := range lines {
 		isScreenedOnReceipt := w.Chosen && l.State == stock.Waiting
 		isFlag := func(c summary.Concern) bool { // only a flag says what the chosen rules come to
-			return records.IsFlag(c) && (!w.Chosen || c.Code == summary.ScreeningFlagged)
+			return records.IsFlag(c) && !records.IsHomeFlag(c) && (!w.Chosen || c.Code == summary.ScreeningFlagged)
 		}
 		if l.RawSummary() != nil && !slices.ContainsFunc(l.Concerns, isFlag) && !isScreenedOnReceipt {
 			if sentence := w.Summary(l.Summary); sentence != "" {

@@ -12,6 +12,8 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/core/business"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/book"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/proof"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/local/watchlist"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/typedgoods"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/wire"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 	"github.com/custodyledger/custodyledger/ledger"
@@ -19,7 +21,6 @@ import (
 	"github.com/custodyledger/custodyledger/ledger/screen"
 	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
-	"github.com/custodyledger/custodyledger/ledger/telling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -36,6 +37,7 @@ type Screening struct {
 	service  *Reader
 	version  string // identifies the state of the book, and the day
 	hasRules bool
+	home     string // the business's country, if its built-in rules apply because the business has chosen none
 	asOf     uint64
 	me       rules.Party
 	members  map[ledger.PartyID]string // the listed parties in the address book
@@ -43,7 +45,7 @@ type Screening struct {
 	screener func() (*screen.Screener, error)
 }
 
-// UnscreenedKey is the key of a setup without rules and lists.
+// UnscreenedKey is the key of a business that has no lists, and has never chosen rules.
 func UnscreenedKey() string { return business.Digest(business.ProgramID()) }
 
 // Screening returns the current screening setup. The result is shared until the book or the day changes, so callers
@@ -71,10 +73,12 @@ func (s *Reader) Screening() (*Screening, error) {
 
 // readScreening builds the screening setup from the book.
 func (s *Reader) readScreening(version string, me rules.Party) (*Screening, error) {
-	chosen, err := s.Watchlists.Rules()
+	chosen, err := s.Watchlists.Chosen()
 	if err != nil {
 		return nil, err
 	}
+	hasChosen := chosen.Name != ""
+	chosen.Name = cmp.Or(chosen.Name, watchlist.NoRules)
 	lists, err := book.SanctionsList.Version(s.Book)
 	if err != nil {
 		return nil, err
@@ -89,19 +93,22 @@ func (s *Reader) readScreening(version string, me rules.Party) (*Screening, erro
 	}
 	setup := &Screening{service: s, version: version, me: me, hasRules: len(policy.Rules) > 0}
 	setup.Screens = setup.hasRules || lists != ""
+	if !hasChosen && builtin.Of(me.Country) != "" {
+		setup.home = me.Country
+	}
 	if err := setup.findListed(lists + decisions); err != nil {
 		return nil, err
 	}
 
 	// The key includes which rules are in force, so that goods are screened again when a rule starts or ends.
 	setup.Key = UnscreenedKey()
-	if setup.Screens {
+	if setup.Screens || hasChosen {
 		var inForce []bool
 		now := uint64(s.Now().UnixMilli())
 		for _, rule := range policy.Rules {
 			inForce = append(inForce, rule.From <= now, rule.Until <= now)
 		}
-		setup.Key = business.Digest(business.ProgramID(), chosen, inForce, lists, decisions, setup.members, me.Country)
+		setup.Key = business.Digest(business.ProgramID(), chosen, hasChosen, inForce, lists, decisions, setup.members, me.Country)
 	}
 	setup.lists = sync.OnceValues(func() (*screen.Watchlist, error) { return s.Watchlists.Watchlist() })
 	setup.screener = sync.OnceValues(func() (*screen.Screener, error) {
@@ -209,10 +216,45 @@ func PartiesOf(v *custodyv1.ItemView) []ledger.PartyID {
 }
 
 // Flag returns the warnings that screening puts on an item. Every business is warned of the countries that late news or
-// answers name and the built-in rules list. Chosen rules and lists only add to that.
+// answers name and the built-in rules list. Chosen rules and lists only add to that. If nothing else marks the goods,
+// the rules of the business's country may.
 func (p *Screening) Flag(r *proof.Summarized, view *custodyv1.ItemView) (summary.Concerns, error) {
+	list, err := p.flagByChoice(r, view)
+	if len(list) > 0 || err != nil {
+		return list, err
+	}
+	var ids []string
+	for _, flag := range builtin.Flags(r.Summary, p.home, uint64(p.service.Now().UnixMilli())) {
+		ids = append(ids, flag.Rule)
+	}
+	if ids == nil {
+		return nil, nil
+	}
+	return summary.List(summary.Concern{Code: summary.ScreeningFlagged, Ground: byHomeRules, Detail: strings.Join(ids, ", ")}), nil
+}
+
+// byHomeRules is the ground of a flag by the rules of the business's country.
+const byHomeRules = "home-rules"
+
+// IsHomeFlag reports whether a concern only marks goods in lists and in the inbox, because the rules of the business's
+// country flag them. A trade of such goods has its own warning, which gives the reasons.
+func IsHomeFlag(c summary.Concern) bool {
+	return c.Code == summary.ScreeningFlagged && c.Ground == byHomeRules
+}
+
+// StatesListed reports whether a registration has a country or a name that the built-in rules list.
+func StatesListed(v *custodyv1.ItemView) bool {
+	if v.Registration == nil {
+		return false
+	}
+	var stated typedgoods.Stated
+	stated.Add(v.Registration)
+	return builtin.Mentions(slices.Collect(maps.Keys(stated.Countries)), slices.Collect(maps.Keys(stated.Names)))
+}
+
+func (p *Screening) flagByChoice(r *proof.Summarized, view *custodyv1.ItemView) (summary.Concerns, error) {
 	if !p.Screens {
-		return listedCountries(r.Summary, nil), nil
+		return builtin.Warnings(r.Summary, nil), nil
 	}
 	with, err := p.screener()
 	if err != nil {
@@ -242,7 +284,7 @@ func (p *Screening) Flag(r *proof.Summarized, view *custodyv1.ItemView) (summary
 	}
 
 	// 2. Where the chosen rules have nothing against a part, warn of all that its certificate tells a customer.
-	list := listedCountries(r.Summary, func(part int) bool { return p.hasRules && !hasCause[part] })
+	list := builtin.Warnings(r.Summary, func(part int) bool { return p.hasRules && !hasCause[part] })
 	if flagged != nil {
 		list = append(list, summary.Concern{Code: summary.ScreeningFlagged, Detail: strings.Join(flagged, ", ")})
 	}
@@ -298,7 +340,10 @@ func causesOf(c screen.ComponentResult) (flagged, undetermined []cause) {
 
 // FlagView is like Flag, but screens the views of an item and its parts instead of a verified summary.
 func (p *Screening) FlagView(f *Record) (list summary.Concerns, err error) {
-	for open := []*Record{f}; len(open) > 0 && p.Screens; open = append(open[1:], open[0].Parts...) {
+	for open := []*Record{f}; len(open) > 0; open = append(open[1:], open[0].Parts...) {
+		if mayFlag := p.Screens || p.home != "" && StatesListed(open[0].Copy.View); !mayFlag {
+			continue
+		}
 		item, err := p.service.GraphOfView(open[0].Copy, p.me)
 		if err != nil {
 			return nil, err
@@ -310,81 +355,4 @@ func (p *Screening) FlagView(f *Record) (list summary.Concerns, err error) {
 		list = list.With(flags...)
 	}
 	return list, nil
-}
-
-func isAnswer(d summary.Document) bool {
-	return d.Kind == custodyv1.DocumentKind_DOCUMENT_KIND_SUPPLIER_DECLARATION
-}
-
-// learnedCountries returns the countries that late news or suppliers' answers have added to a part. It omits disputed
-// origins, which have their own warning.
-func learnedCountries(p summary.Part) []string {
-	countries := p.LateCountries()
-	for _, o := range p.Origins {
-		isLearned := o.Recorded != nil || o.Unknown() && slices.ContainsFunc(p.Documents, isAnswer)
-		if isLearned && !o.Disputed {
-			countries = slices.Concat(countries, strings.Fields(o.Countries), o.AlsoNamed().Countries)
-		}
-	}
-	for _, chain := range p.Chains {
-		for _, owner := range chain.Earlier.Owners {
-			countries = append(countries, owner.Country)
-		}
-	}
-	return countries
-}
-
-// listedCountries returns a concern for each learned country, and each name of an answered part, that the built-in rules
-// list. For the parts that asCertificate selects by their number, it adds all else that a certificate warns of.
-// asCertificate may be nil.
-func listedCountries(s *summary.Summary, asCertificate func(part int) bool) (list summary.Concerns) {
-	onCertificate := sync.OnceValue(func() telling.Listings { return telling.ListingsOf(s, builtin.Listed) })
-	for i, part := range s.Parts {
-		learned := learnedCountries(part)
-		wantsAll := asCertificate != nil && asCertificate(i+1)
-		isAnswered := slices.ContainsFunc(part.Documents, isAnswer)
-		if len(learned) == 0 && !wantsAll && !isAnswered {
-			continue
-		}
-		about := summary.Concern{Code: summary.CountryListed}
-		if len(s.Parts) > 1 {
-			about.Part = i + 1
-			about.Material = summary.MaterialOf(part.Matter)
-		}
-		c := about
-		for _, country := range builtin.Listed(part) {
-			hasCountry := func(l telling.Listing) bool { return slices.Contains(l.Countries, country) }
-			namesIt := func(p summary.Part) bool { return namesCountry(p, country) }
-			isOfOtherPart := !namesIt(part) && slices.ContainsFunc(s.Parts, namesIt) // a piece's lines share its route
-			if slices.Contains(learned, country) || wantsAll && !isOfOtherPart && slices.ContainsFunc(onCertificate(), hasCountry) {
-				c.Found.Countries = append(c.Found.Countries, country)
-			}
-		}
-		if c.Found.Countries != nil {
-			list = append(list, c)
-		}
-		if wantsAll || isAnswered {
-			list = append(list, listedNames(part, about)...)
-		}
-	}
-	return summary.List(list...)
-}
-
-// namesCountry reports whether a part has a country as an origin, or on its own route.
-func namesCountry(part summary.Part, country string) bool {
-	return slices.Contains(part.Route.Countries(), country) || slices.ContainsFunc(part.Origins, func(o summary.Origin) bool {
-		return slices.Contains(strings.Fields(o.Countries), country) || slices.Contains(o.AlsoNamed().Countries, country)
-	})
-}
-
-// listedNames returns a copy of a concern for each name that the built-in rules list for a part.
-func listedNames(part summary.Part, c summary.Concern) (list summary.Concerns) {
-	c.Ground = summary.ListedName
-	for _, o := range part.Origins {
-		for _, listed := range builtin.ListedNames(part, o) {
-			c.Detail = words.OneLine(listed.Name)
-			list = append(list, c)
-		}
-	}
-	return list
 }

@@ -163,10 +163,14 @@ type ItemConcern struct {
 	HasEnded bool `json:"-"`
 }
 
-// ItemConcerns returns the item's concerns. The result is never nil.
+// ItemConcerns returns the item's concerns for programs, which get a flag of the country's rules from Watch instead.
+// The result is never nil.
 func (item *Item) ItemConcerns() []ItemConcern {
 	all := []ItemConcern{}
 	for _, c := range item.Concerns {
+		if records.IsHomeFlag(c) {
+			continue
+		}
 		worded := NewItemConcern(item.ID.String(), c)
 		worded.HasEnded = item.HasEnded(c)
 		all = append(all, worded)
@@ -191,8 +195,9 @@ func (s *Service) ForSigner(items []ledger.ItemID) (map[ledger.ItemID]summary.Co
 	}
 	rows, err := s.Book.Rows(book.WithID(items...).Brief())
 	all := map[ledger.ItemID]summary.Concerns{}
+	isOwnFlag := func(c summary.Concern) bool { return records.IsFlag(c) && !records.IsHomeFlag(c) }
 	for _, row := range rows {
-		if concerns := row.Cached.Concerns.Filter(records.IsFlag).With(known[row.ID]...); len(concerns) > 0 {
+		if concerns := row.Cached.Concerns.Filter(isOwnFlag).With(known[row.ID]...); len(concerns) > 0 {
 			all[row.ID] = concerns
 		}
 	}

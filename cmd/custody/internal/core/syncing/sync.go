@@ -372,7 +372,7 @@ func (u *update) keep(t *book.Tx, f *records.Record) {
 		return
 	}
 	t.SetCopy(f.Copy, u.covered())
-	if !u.screens && u.records.IsPlain(&book.Row{Copy: f.Copy}) && !records.StatesRoute(f.View) {
+	if !u.screens && u.records.IsPlain(&book.Row{Copy: f.Copy}) && !records.StatesRoute(f.View) && !records.StatesListed(f.View) {
 		t.SkipSummary(f.Copy)
 	}
 	u.beyondMark = u.beyondMark || f.Entry >= u.LossCheck.marks.latest.Size

@@ -41,7 +41,7 @@ func (s *Service) hiddenByVoid(l *stock.Item, concerns summary.Concerns) (string
 		if c.Code == summary.SupplierListed { // the text is stored, and would keep a name that was deleted
 			c.Detail = ""
 		}
-		if c.Rank >= summary.Warning || records.IsFlag(c) {
+		if (c.Rank >= summary.Warning || records.IsFlag(c)) && !records.IsHomeFlag(c) { // listedMention covers that flag
 			return format.Ranked(c), nil
 		}
 	}

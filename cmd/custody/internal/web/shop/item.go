@@ -227,7 +227,7 @@ var checkedTexts = map[proof.Basis]string{
 
 func (p *itemPage) addSummary(v *visit, r *proof.Summarized) error {
 	known := p.VerifiedSummary(r)
-	if !slices.ContainsFunc(p.Concerns, records.IsFlag) {
+	if !slices.ContainsFunc(p.Concerns, records.IsFlag) || slices.ContainsFunc(p.Concerns, records.IsHomeFlag) {
 		watch, err := v.Shop.Watch()
 		if err != nil {
 			return err
