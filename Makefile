@@ -86,7 +86,7 @@ install-test: released ## try archive, package, upgrade and image in a fresh Deb
 
 operations-test: released ## try runbook, alerts, dashboard, cache, manifests, litewitness and the example clients with the real tools; needs root
 	$(GO) test -timeout 20m -v ./scripts/release -operations
-	$(GO) test -timeout 20m -v ./node/nodetest/localnet -run '^Test(Runbook|Alerts|UnattendedAuditor|AgainstTheDemo|DealerPrograms|ServiceSurvivesCrashes|PackageFollowsChanges|ReleasedTypeScriptOutbox|CacheInFrontOfAFollower|Litewitness)$$' -operations
+	$(GO) test -timeout 20m -v ./node/nodetest/localnet -run '^Test(Runbook|Alerts|UnattendedAuditor|AgainstTheDemo|DealerPrograms|ServiceSurvivesCrashes|GoServiceSurvivesCrashes|ProgramsRefuseTheSameGoods|TypeScriptStopsWhatGoStops|PackageFollowsChanges|ReleasedTypeScriptOutbox|CacheInFrontOfAFollower|Litewitness)$$' -operations
 
 pilot-test: ## found a pilot with a real ACME server and an SMTP server, trade through a proxy, and restore it; needs pebble
 	$(GO) test -timeout 20m -v ./node/nodetest/localnet -run '^TestPilot' -pilot

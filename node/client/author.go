@@ -10,6 +10,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/ledger/sign"
+	"github.com/custodyledger/custodyledger/ledger/vocabulary/spelling"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
@@ -39,8 +40,9 @@ type AuthorConfig struct {
 //
 // Parameters named private take values from [Author.Private], such as a price.
 type Author struct {
-	config AuthorConfig
-	group  *Group
+	config   AuthorConfig
+	group    *Group
+	respells bool // it belongs to a Dealer
 }
 
 // NewAuthor returns an Author. It fails if the key, the clock or the source of randomness is missing, or if
@@ -70,7 +72,7 @@ func (a *Author) Key() sign.PublicKey { return a.config.Key.Public() }
 // building more events than the group has positions fails. All events of a group must be by the same party, or the
 // node refuses the group.
 func (a *Author) In(group *Group) *Author {
-	return &Author{config: a.config, group: group}
+	return &Author{config: a.config, group: group, respells: a.respells}
 }
 
 // Private prepares a value that must stay off the ledger, such as a price. It returns an opening, which is the
@@ -101,8 +103,8 @@ func RegisteredItem(registration ledger.SignedEvent) ledger.ItemID {
 // returns the new item's id.
 //
 // A plain stone needs Material, Form, Nature, Stage, Mass with Micrograms and Basis, Acquisition, and an Origin
-// that sums to its mass; [Dealer.NaturalDiamond] fills them in. If some are missing, the error is a [*Refused] that
-// names them all.
+// that sums to its mass; [Dealer.NaturalDiamond] fills in all but the Acquisition. If some are missing, the error is a
+// [*Refused] that names them all.
 func (a *Author) Register(goods *custodyv1.ItemRegister, private ...ledger.Opening) (ledger.SignedEvent, error) {
 	if err := checkComplete(goods); err != nil {
 		return ledger.SignedEvent{}, err
@@ -288,6 +290,10 @@ func (a *Author) sign(event *custodyv1.Event, private []ledger.Opening) (ledger.
 // Set only the Body of event; Draft fills in the other fields in place. The parameter others lists any further keys
 // that must sign, which they do with [ledger.Draft.Sign]. [ledger.Draft.Signed] then returns the event to send.
 func (a *Author) Draft(event *custodyv1.Event, private []ledger.Opening, others ...sign.PublicKey) (*ledger.Draft, error) {
+	if a.respells {
+		event.Body = proto.CloneOf(event).Body // the caller's goods stay as they are
+		spelling.Event(event)
+	}
 	if a.config.Check != nil {
 		if err := a.config.Check(event); err != nil {
 			return nil, err

@@ -155,7 +155,8 @@ type Client struct {
 	readOnlyAt  func(context.Context) (string, error) // may be nil
 	firstSince  atomic.Int64                          // when first was last set, in Unix nanoseconds
 
-	refusesStopped bool // the client belongs to a Dealer
+	dealer    *Author  // of the Dealer that the client belongs to, or nil
+	countries sync.Map // of dealers by their ledger.PartyID, once a node has told them
 
 	checkpoints checkpoints
 	onRecorded  func(context.Context, ledger.SignedEvent, ledger.Receipt) // may be nil

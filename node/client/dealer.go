@@ -20,7 +20,11 @@ import (
 // the same key. It has the methods of both. [Open] returns one.
 //
 // Before a Dealer sends an offer, an acceptance or a release, it reads the signed summary of the goods. If they have a
-// stop, such as a recall, the error is a [*Stopped].
+// stop, such as a recall, or if the built-in import rules of the business's country flag them, the error is a
+// [*Stopped].
+//
+// Before a Dealer signs an event, it rewrites values that have only one meaning in the form that the ledger takes: the
+// case of shapes and grades, the case and order of countries, and the case and separators of report numbers.
 type Dealer struct {
 	*Client
 	*Author
@@ -76,12 +80,12 @@ func NewDealer(config Config, key keyfile.Key) (*Dealer, error) {
 }
 
 func dealerOf(c *Client, author *Author, referenceSecret []byte) *Dealer {
-	c.refusesStopped = true
-	return &Dealer{c, author, referenceSecret}
+	c.dealer = &Author{config: author.config, respells: true}
+	return &Dealer{c, c.dealer, referenceSecret}
 }
 
-// NaturalDiamond returns the goods to pass to [Author.Register] for one polished natural diamond of unknown origin,
-// which the dealer had before joining. Change the fields that differ, and add a Description.
+// NaturalDiamond returns the goods to pass to [Author.Register] for one polished natural diamond of unknown origin.
+// Set their Acquisition, without which Register refuses them. Change the fields that differ, and add a Description.
 //
 // The weight is a decimal number such as "1.01". The stock number is stored only as its [StockReference].
 // The ledger refuses a second live item under the same stock number with [ledger.ReferenceTaken].
@@ -99,14 +103,13 @@ func (d *Dealer) NaturalDiamond(stockNumber, carats string) (*custodyv1.ItemRegi
 	}
 	reference := StockReference(d.referenceSecret, stockNumber)
 	return &custodyv1.ItemRegister{
-		Reference:   reference[:],
-		Material:    custodyv1.Material_MATERIAL_DIAMOND,
-		Nature:      custodyv1.Nature_NATURE_NATURAL,
-		Form:        custodyv1.Form_FORM_SINGLE,
-		Stage:       custodyv1.Stage_STAGE_POLISHED,
-		Acquisition: custodyv1.Acquisition_ACQUISITION_STOCK_BEFORE_JOINING,
-		Mass:        &custodyv1.Mass{Micrograms: micrograms, Basis: custodyv1.MassBasis_MASS_BASIS_STATED},
-		Origin:      []*custodyv1.OriginComponent{{Micrograms: micrograms, Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}},
+		Reference: reference[:],
+		Material:  custodyv1.Material_MATERIAL_DIAMOND,
+		Nature:    custodyv1.Nature_NATURE_NATURAL,
+		Form:      custodyv1.Form_FORM_SINGLE,
+		Stage:     custodyv1.Stage_STAGE_POLISHED,
+		Mass:      &custodyv1.Mass{Micrograms: micrograms, Basis: custodyv1.MassBasis_MASS_BASIS_STATED},
+		Origin:    []*custodyv1.OriginComponent{{Micrograms: micrograms, Kind: custodyv1.OriginKind_ORIGIN_KIND_UNKNOWN}},
 	}, nil
 }
 
@@ -121,8 +124,9 @@ func (d *Dealer) Record(ctx context.Context, event ledger.SignedEvent, openings 
 	return d.RecordDespite(ctx, nil, event, openings...)
 }
 
-// RecordDespite is like [Dealer.Record], but sends the event although its goods have stops with these codes. Use it
-// after a person has agreed, for example to return recalled goods to their supplier.
+// RecordDespite is like [Dealer.Record], but sends the event although its goods have stops with these codes. The
+// code of an import rule is its id, such as "us-1ct". Use it after a person has agreed, for example to return recalled
+// goods to their supplier.
 func (d *Dealer) RecordDespite(ctx context.Context, stops []summary.Code, event ledger.SignedEvent, openings ...ledger.Opening) (*Proof, error) {
 	_, proof, err := d.appendFinal(ctx, Write{Event: event, Openings: openings, Despite: stops})
 	if err == nil && proof == nil {

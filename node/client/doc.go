@@ -15,6 +15,7 @@
 //
 //		"github.com/custodyledger/custodyledger/ledger"
 //		"github.com/custodyledger/custodyledger/node/client"
+//		custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 //	)
 //
 //	func main() {
@@ -25,6 +26,7 @@
 //		defer seller.Close()
 //		sale := client.Sale(must(ledger.ParsePartyID(os.Args[3])))
 //		diamond := must(seller.NaturalDiamond(os.Args[4], os.Args[5]))
+//		diamond.Acquisition = custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER // how the stone came to you
 //
 //		stone := must(seller.Register(diamond))          // signs on this computer
 //		must(seller.Append(context.Background(), stone)) // returns when a majority has stored it
@@ -57,8 +59,8 @@
 //
 // # Writes and errors
 //
-// The ledger records a signed event at most once, however often you send it. Save the event before you send it.
-// After a timeout or a crash, send the same bytes again instead of signing a new event.
+// The ledger records a signed event at most once, however often you send it. After a timeout or a crash, send the same
+// bytes again instead of signing a new event. An [Outbox] does that for you, for single events and for groups.
 // Each call already retries at the other nodes, until its context ends or [Config.Patience] has passed.
 // It gives up sooner if it cannot connect to any node.
 //
@@ -103,6 +105,7 @@
 //   - File documents: [Author.Attest], [Author.AttestWithdraw].
 //   - Correct a mistake: [Author.Void], [Author.Amend], [Author.Restate], [Author.UndoRestatement].
 //   - Build any event: [Author.Draft], [Author.Private], [Author.In], [NewGroup], [CheckEvent].
+//   - Send events once, whatever crashes: [Dealer.OpenOutbox], [Outbox.Record], [Outbox.RecordGroup].
 //   - Send events: [Client.Append], [Dealer.Record], [Client.AppendFinal], [Client.AppendReceived],
 //     [Client.AppendGroup], [Client.AppendGroupFinal], [Client.Stream].
 //   - Find out what became of an event: [Client.Receipt], [Client.ReceiptState], [Client.VerifyProof],
@@ -116,8 +119,8 @@
 //     [Client.Endorse].
 //   - Prove an item's whole history: [Client.Bundle], [Client.OfferBundle],
 //     [Client.BundleAdvisories].
-//   - Look for recalls and thefts: [Dealer.GetItem], [Dealer.ListItems], [Dealer.FinalItem], [Dealer.RecordDespite],
-//     [Client.Advisories], [Client.ListAdvisories], [Client.ItemNotice], [Client.Trace],
+//   - Look for recalls, thefts and bans: [Dealer.GetItem], [Dealer.ListItems], [Dealer.FinalItem], [StopsOf],
+//     [Dealer.RecordDespite], [Client.Advisories], [Client.ListAdvisories], [Client.ItemNotice], [Client.Trace],
 //     [Client.FindClaim], [Client.FindLinked].
 //   - Manage keys: [Author.Party], [Author.Key], [Author.KeyAdd], [Author.KeyRevoke].
 //   - Exchange encrypted mail: [Client.CallMail].

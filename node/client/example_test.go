@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Registers a stone, offers it to a buyer, and verifies the receipt.
@@ -19,6 +20,7 @@ func Example() {
 	defer seller.Close()
 	sale := client.Sale(must(ledger.ParsePartyID(os.Args[3])))
 	diamond := must(seller.NaturalDiamond(os.Args[4], os.Args[5]))
+	diamond.Acquisition = custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER // how the stone came to you
 
 	stone := must(seller.Register(diamond))          // signs on this computer
 	must(seller.Append(context.Background(), stone)) // returns when a majority has stored it

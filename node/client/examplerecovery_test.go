@@ -18,6 +18,7 @@ import (
 	"github.com/custodyledger/custodyledger/node/api/apitest"
 	"github.com/custodyledger/custodyledger/node/client"
 	"github.com/custodyledger/custodyledger/node/keyfile"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 var (
@@ -55,6 +56,7 @@ func Example_saveBeforeSending() {
 	if errors.Is(err, fs.ErrNotExist) {
 		// This is the first run. WriteNew returns when the whole file is on disk.
 		goods := must(wholesaler.NaturalDiamond("D-102", "0.50"))
+		goods.Acquisition = custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER
 		saved = must(json.Marshal(must(wholesaler.Register(goods))))
 		err = keyfile.WriteNew(path, saved, 0o600)
 	}
@@ -103,6 +105,7 @@ func TestExampleTellsErrorsApart(t *testing.T) {
 		return nil
 	}
 	goods := must(wholesaler.NaturalDiamond("D-1", "1.00"))
+	goods.Acquisition = custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER
 	stone := must(wholesaler.Register(goods))
 	buyer := w.Dealer().Party()
 	offer := func() ledger.SignedEvent {

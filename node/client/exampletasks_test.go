@@ -36,6 +36,7 @@ var (
 // Register a stone of unknown origin under its stock number.
 func ExampleAuthor_Register() {
 	goods := must(wholesaler.NaturalDiamond("D-101", "1.00"))
+	goods.Acquisition = custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER
 	goods.Description = &custodyv1.Description{Shape: "round", Colour: "G", Clarity: "VS1"}
 	event := must(wholesaler.Register(goods))
 	must(wholesaler.Append(context.Background(), event))

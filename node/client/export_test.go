@@ -5,3 +5,6 @@ func DealerOf(c *Client, author *Author) *Dealer { return dealerOf(c, author, ni
 
 // PassOwnNodeRetry acts as if calls had begun at their present node for as long as reads stay at another association's.
 func (c *Client) PassOwnNodeRetry() { c.firstSince.Add(-int64(ownNodeRetry)) }
+
+// DecodeStep reads the events in a file of an outbox.
+var DecodeStep = decodeStep

@@ -93,14 +93,15 @@ func CheckEvent(signed ledger.SignedEvent, now time.Time) error {
 	if rejection == nil {
 		return nil
 	}
-	return &Refused{Reason: rejection.Reason, Field: rejection.Field, Message: rejection.Message, Code: codes.InvalidArgument}
+	return refusalOf(rejection, 0)
+}
+
+func refusalOf(rejection *ledger.Rejection, position int) *Refused {
+	return &Refused{Reason: rejection.Reason, Field: rejection.Field, Message: rejection.Message, Code: codes.InvalidArgument, Event: position}
 }
 
 // checkComplete names at once all that a stone lacks, where a node would name one field at a time.
 func checkComplete(goods *custodyv1.ItemRegister) error {
-	if goods.GetForm() == custodyv1.Form_FORM_PIECE {
-		return nil // its bill has most of these
-	}
 	material := goods.GetMaterial()
 	isStone := material == 0 || material == custodyv1.Material_MATERIAL_DIAMOND || material == custodyv1.Material_MATERIAL_GEM
 	hasStage := slices.Contains([]custodyv1.Nature{0, custodyv1.Nature_NATURE_NATURAL, custodyv1.Nature_NATURE_LAB_GROWN}, goods.GetNature())
@@ -110,14 +111,17 @@ func checkComplete(goods *custodyv1.ItemRegister) error {
 			names, hints = append(names, name), append(hints, name+" ("+hint+")")
 		}
 	}
-	need(material == 0, "material", "such as MATERIAL_DIAMOND")
-	need(goods.GetForm() == 0, "form", "FORM_SINGLE for one stone")
-	need(isStone && goods.GetNature() == 0, "nature", "such as NATURE_NATURAL")
-	need(isStone && hasStage && goods.GetStage() == 0, "stage", "such as STAGE_POLISHED")
-	need(goods.GetMass().GetMicrograms() == 0, "mass.micrograms", "200,000 to a carat")
-	need(goods.GetMass().GetBasis() == 0, "mass.basis", "such as MASS_BASIS_WEIGHED")
-	need(goods.GetAcquisition() == 0, "acquisition", "such as ACQUISITION_STOCK_BEFORE_JOINING")
-	need(len(goods.GetOrigin()) == 0, "origin", "if unknown, one component of ORIGIN_KIND_UNKNOWN with the whole mass")
+	if goods.GetForm() != custodyv1.Form_FORM_PIECE { // whose bill has most of these
+		need(material == 0, "material", "such as MATERIAL_DIAMOND")
+		need(goods.GetForm() == 0, "form", "FORM_SINGLE for one stone")
+		need(isStone && goods.GetNature() == 0, "nature", "such as NATURE_NATURAL")
+		need(isStone && hasStage && goods.GetStage() == 0, "stage", "such as STAGE_POLISHED")
+		need(goods.GetMass().GetMicrograms() == 0, "mass.micrograms", "200,000 to a carat")
+		need(goods.GetMass().GetBasis() == 0, "mass.basis", "such as MASS_BASIS_WEIGHED")
+		need(len(goods.GetOrigin()) == 0, "origin", "if unknown, one component of ORIGIN_KIND_UNKNOWN with the whole mass")
+	}
+	need(goods.GetAcquisition() == 0, "acquisition",
+		"ACQUISITION_BOUGHT_FROM_NON_MEMBER, ACQUISITION_PRODUCED, ACQUISITION_TRADE_IN or ACQUISITION_STOCK_BEFORE_JOINING")
 	if len(names) == 0 {
 		return nil
 	}

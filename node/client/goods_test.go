@@ -62,7 +62,19 @@ func TestMistakesAreNamedBeforeAnythingIsSent(t *testing.T) {
 			t.Errorf("%s is not asked for: %v", field, err)
 		}
 	}
-	stone := must(dealer.Register(must(dealer.NaturalDiamond("A-1", "1.01"))))
+	goods := must(dealer.NaturalDiamond("A-1", "1.01"))
+	for _, unacquired := range []*custodyv1.ItemRegister{goods, {Form: custodyv1.Form_FORM_PIECE}} {
+		_, err := dealer.Register(unacquired)
+		if refused, ok := errors.AsType[*client.Refused](err); !ok || refused.Field != "item_register.acquisition" {
+			t.Errorf("a registration without its acquisition ended with %v", err)
+		}
+	}
+	goods.Acquisition = custodyv1.Acquisition_ACQUISITION_PRODUCED
+	goods.Description = &custodyv1.Description{Shape: "Round"} // which the dealer rewrites in its own copy
+	stone := must(dealer.Register(goods))
+	if goods.Description.Shape != "Round" {
+		t.Error("the dealer has changed its caller's goods")
+	}
 	if err := client.CheckEvent(stone, time.Now()); err != nil {
 		t.Error(err)
 	}

@@ -8,21 +8,25 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/grpc/codes"
 
 	"github.com/custodyledger/custodyledger/ledger"
+	"github.com/custodyledger/custodyledger/ledger/screen/builtin"
 	"github.com/custodyledger/custodyledger/ledger/summary"
 	"github.com/custodyledger/custodyledger/node/contract"
 	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // Stopped is the error of a [Dealer] that has not sent an offer, an acceptance or a release, because the goods have a
-// stop, such as a recall or a theft. It wraps a [*Refused] with the reason STOPPED.
+// stop, such as a recall, a theft or a ban on their import. It wraps a [*Refused] with the reason STOPPED.
 // [Dealer.RecordDespite] and [Write.Despite] override it.
 type Stopped struct {
 	Item ledger.ItemID
-	// Stops has the code [summary.NotChecked] if the nodes gave no summary of the goods.
+	// Stops has the stops of the goods' signed summary, or the code [summary.NotChecked] if the nodes gave none.
+	// Each built-in import rule of the dealer's country that flags the goods adds its id as a code, with its reason as
+	// the Detail. In any country, [summary.CountryListed] says that later news names a listed country or business.
 	Stops summary.Concerns
 	// Event is the position of the event in its group.
 	Event int
@@ -32,17 +36,23 @@ func (e *Stopped) Error() string { return e.Unwrap().Error() }
 
 // Unwrap returns the refusal.
 func (e *Stopped) Unwrap() error {
-	advice := "to go on all the same, use RecordDespite"
+	advice := "to go on all the same, pass these codes to RecordDespite or to the outbox"
 	if e.Stops.Has(summary.Stolen, summary.Lost) {
 		advice = "goods that are reported stolen or lost must be reported recovered first"
 	}
-	message := fmt.Sprintf("item %s has a stop (%s); %s", e.Item, strings.Join(codesOf(e.Stops), ", "), advice)
+	var reasons []string
+	for _, stop := range e.Stops {
+		if stop.Ground == importRule {
+			reasons = append(reasons, fmt.Sprintf("the import rule %s flags it: %s", stop.Code, stop.Detail))
+		}
+	}
+	message := fmt.Sprintf("item %s has a stop (%s); %s", e.Item, strings.Join(codesOf(e.Stops), ", "), strings.Join(append(reasons, advice), "; "))
 	return &Refused{Reason: "STOPPED", Message: message, Code: codes.FailedPrecondition, Event: e.Event}
 }
 
 // refuseStopped returns a *Stopped if a dealer's write would move goods with a stop that the caller has not accepted.
 func (c *Client) refuseStopped(ctx context.Context, writes ...Write) error {
-	if !c.refusesStopped {
+	if c.dealer == nil {
 		return nil
 	}
 	var positions []int
@@ -53,7 +63,7 @@ func (c *Client) refuseStopped(ctx context.Context, writes ...Write) error {
 			items = append(items, item)
 		}
 	}
-	stops, err := c.stopsOf(ctx, items)
+	stops, err := c.stopsOf(ctx, c.dealer, items)
 	if err != nil {
 		return err
 	}
@@ -94,7 +104,7 @@ func movedItem(signed ledger.SignedEvent) (item ledger.ItemID, moves bool) {
 }
 
 // stopsOf returns the stops in the items' signed summaries. An item without a summary gets summary.NotChecked.
-func (c *Client) stopsOf(ctx context.Context, items []ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
+func (c *Client) stopsOf(ctx context.Context, dealer *Author, items []ledger.ItemID) (map[ledger.ItemID]summary.Concerns, error) {
 	stops := make(map[ledger.ItemID]summary.Concerns, len(items))
 	for _, item := range items {
 		stops[item] = summary.Concerns{{Code: summary.NotChecked, Rank: summary.Stop}}
@@ -104,9 +114,45 @@ func (c *Client) stopsOf(ctx context.Context, items []ledger.ItemID) (map[ledger
 		return nil, err
 	}
 	for item, signed := range found {
-		stops[item] = signed.Body.Concerns.Filter(func(concern summary.Concern) bool { return concern.Rank == summary.Stop })
+		country, err := c.countryOf(ctx, dealer.Party())
+		if err != nil {
+			return nil, err
+		}
+		stops[item] = StopsOf(signed.Body, country, dealer.config.Now())
 	}
 	return stops, nil
+}
+
+// importRule is the ground of a stop whose code is the id of an import rule.
+const importRule = "import-rule"
+
+// StopsOf returns what keeps a [Dealer] in a country from trading goods at a time; see [Stopped.Stops]. The same goods
+// stop a script of 'custody' whose business has chosen no other rules.
+func StopsOf(goods *summary.Summary, country string, now time.Time) summary.Concerns {
+	stops := goods.Concerns.Filter(func(concern summary.Concern) bool { return concern.Rank == summary.Stop })
+	for _, listed := range builtin.Warnings(goods, nil) {
+		listed.Rank = summary.Stop
+		stops = append(stops, listed)
+	}
+	for _, flag := range builtin.Flags(goods, country, milliseconds(now)) {
+		stops = append(stops, summary.Concern{
+			Code: summary.Code(flag.Rule), Rank: summary.Stop, Ground: importRule, Detail: strings.TrimSpace(flag.Because),
+		})
+	}
+	return stops
+}
+
+// countryOf returns a dealer's country, which one node supplies without proof.
+func (c *Client) countryOf(ctx context.Context, party ledger.PartyID) (string, error) {
+	if known, ok := c.countries.Load(party); ok {
+		return known.(string), nil
+	}
+	response, err := c.GetParty(ctx, party, Linearizable)
+	if err != nil {
+		return "", err
+	}
+	c.countries.Store(party, response.Party.Country)
+	return response.Party.Country, nil
 }
 
 func codesOf(concerns summary.Concerns) (codes []string) {
@@ -122,7 +168,7 @@ func (d *Dealer) addStops(ctx context.Context, views ...*custodyv1.ItemView) err
 	for i, view := range views {
 		items[i] = ledger.ItemID(view.Item)
 	}
-	stops, err := d.stopsOf(ctx, items)
+	stops, err := d.stopsOf(ctx, d.Author, items)
 	for i, view := range views {
 		found := stops[items[i]]
 		if len(found) == 0 {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // loadPause is the least time between two writes.
@@ -56,6 +57,7 @@ func write(ctx, step context.Context, dealer *client.Dealer) (receipts []ledger.
 		if err != nil {
 			return nil, 0, err
 		}
+		goods.Acquisition = custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER
 		event, err := dealer.Register(goods)
 		if err != nil {
 			return nil, 0, err

@@ -26,6 +26,9 @@ var auditorPackages = []string{
 	"proto/custody/summary/v1", "ledger/advisory", "ledger/provenance", "ledger/summary", "ledger/summary/signed",
 	"node/client", "node/contract", "node/contract/delegation", "node/contract/login", "node/contract/sigqueue",
 
+	// What that client needs only for a dealer. The auditor calls none of it.
+	"ledger/screen", "ledger/screen/builtin", "ledger/vocabulary/spelling",
+
 	// Files and wording.
 	"ledger/durable", "cmd/internal/auditor/volume", "ledger/selfkept", "ledger/telling", "ledger/durable/filepin", "node/keyfile", "node/host/version",
 
@@ -38,7 +41,7 @@ var auditorPackages = []string{
 }
 
 // auditorLinesMax bounds the handwritten lines of those packages.
-const auditorLinesMax = 73_500
+const auditorLinesMax = 79_500
 
 // auditorModules are the outside modules that custody-audit may link on Linux.
 var auditorModules = []string{
@@ -47,6 +50,9 @@ var auditorModules = []string{
 
 	// gRPC.
 	"golang.org/x/net", "golang.org/x/text", "google.golang.org/genproto/googleapis/rpc", "google.golang.org/grpc", "google.golang.org/protobuf",
+
+	// Screening.
+	"github.com/agnivade/levenshtein",
 
 	// Metrics.
 	"github.com/beorn7/perks", "github.com/cespare/xxhash/v2", "github.com/munnerz/goautoneg", "github.com/prometheus/client_golang",

@@ -45,7 +45,7 @@ function withExactInputs(source) {
 /** @param {string} name A module in generated/verifier. */
 function copyImportsOf(name) {
   const source = fs.readFileSync(`generated/verifier/${name}`, "utf8");
-  const [lacking] = /\bschema\.(?!js\b|bodies\b|messages\b|enums\b)\w+/.exec(source) ?? [];
+  const [lacking] = /\bschema\.(?!js\b|bodies\b|messages\b|enums\b|listed\b|concerns\.(?:role_words|placeholders)\b)\w+/.exec(source) ?? [];
   if (lacking) throw new Error(`${name} uses ${lacking}, which verifierSchema does not provide`);
   for (const [, imported] of source.matchAll(/^(?:import|export) .* from ['"]\.\/(.+)['"];/gm)) {
     if (fs.existsSync(`generated/verifier/${imported}`)) continue;
@@ -54,7 +54,7 @@ function copyImportsOf(name) {
   }
 }
 
-/** Returns the part of the page's module schema.js that verifying needs. The page gets it from schemaModule in Go. */
+/** Returns the part of the page's module schema.js that the package needs. The page gets it from schemaModule in Go. */
 function verifierSchema() {
   const root = loadProtos(["custody/v1/event.proto", "custody/summary/v1/summary.proto"], { keepCase: true });
   /** @type {Record<string, object>} */
@@ -80,5 +80,6 @@ function verifierSchema() {
   }
 
   for (const name of ["custody.v1.Event", "custody.v1.Motion", "custody.summary.v1.Summary"]) add(root.lookupType(name));
-  return { bodies: root.lookupType("custody.v1.Event").oneofs.body.oneof, messages, enums };
+  const rules = JSON.parse(fs.readFileSync("rules.json", "utf8")); // which a test of ledger/screen/builtin writes
+  return { bodies: root.lookupType("custody.v1.Event").oneofs.body.oneof, messages, enums, ...rules };
 }

@@ -73,10 +73,10 @@ func TestServiceSurvivesCrashes(t *testing.T) {
 	s.awaitShop(kept+len(bought), bought)
 	s.awaitOutput("STOPPED: item " + refused.String())
 	s.stop()
-	s.checkLog(len(bought) + len(recalled))
+	s.checkLog(len(bought)+len(recalled), serviceSold)
 }
 
-// service is the program of serviceFile. It trades as the first dealer, with the second as buyer and the third as supplier.
+// service is the program of serviceFile or goServiceFile. It trades as the first dealer, with the second as buyer and the third as supplier.
 type service struct {
 	*dealerProgram
 	folder string
@@ -97,13 +97,17 @@ func newService(t *testing.T) service {
 	s := service{m.newProgram(nil, "service", m.dealers[0]), m.installPackage()}
 	m.must(os.WriteFile(s.folder+"/stock.json", list, 0o600))
 	m.must(os.WriteFile(s.folder+"/service.mts", []byte(source), 0o600))
-	s.outbox = filepath.Join(s.folder, "outbox")
-	s.line = []string{"env", "--chdir", s.folder, "node", "service.mts", m.GenesisPath(), m.dir + "/service.key", m.dir + "/passphrase",
-		m.dealers[1].Party().String(), m.dealers[2].Party().String()}
-	status, err := m.client.Status(m.ctx)
-	m.must(err)
-	m.firstIndex = status.Size
+	s.runIn("node", "service.mts", m.GenesisPath(), m.dir+"/service.key", m.dir+"/passphrase")
 	return s
+}
+
+// runIn sets the command that starts the service in its folder. The buyer and the supplier are its last arguments.
+func (s service) runIn(command ...string) {
+	s.outbox = filepath.Join(s.folder, "outbox")
+	s.line = slices.Concat([]string{"env", "--chdir", s.folder}, command, []string{s.dealers[1].Party().String(), s.dealers[2].Party().String()})
+	status, err := s.client.Status(s.ctx)
+	s.must(err)
+	s.firstIndex = status.Size
 }
 
 // stop kills the service, which must not have ended by itself.
@@ -156,25 +160,25 @@ func (s service) offer(producer string) ledger.ItemID {
 }
 
 // recall has two associations recall the goods of serviceProducer.
-func (s service) recall() {
-	first, second := s.Nodes()[0], s.Nodes()[1]
-	association, err := trade.DealerOf(s.LedgerID(), first.Association, first.Governance)
-	s.must(err)
+func (m *market) recall() {
+	first, second := m.Nodes()[0], m.Nodes()[1]
+	association, err := trade.DealerOf(m.LedgerID(), first.Association, first.Governance)
+	m.must(err)
 	secondParty := ledger.NewPartyID(second.Governance.Public().ID())
 	body := &custodyv1.Recall{Producer: serviceProducer, Ground: custodyv1.RecallGround_RECALL_GROUND_SANCTIONS, Second: secondParty[:]}
 	draft, err := association.Draft(ledger.EventOf(body), nil, second.Governance.Public())
-	s.must(err)
-	s.must(draft.Sign(second.Governance))
+	m.must(err)
+	m.must(draft.Sign(second.Governance))
 	event, err := draft.Signed()
-	s.must(err)
-	_, err = s.client.Append(s.ctx, event)
-	s.must(err)
+	m.must(err)
+	_, err = m.client.Append(m.ctx, event)
+	m.must(err)
 }
 
-// checkLog demands that the ledger has each of the service's events once, and the sale as one group.
-func (s service) checkLog(wantAccepted int) {
+// checkLog demands that the ledger has each of the service's events once, and each sale as one group of its size.
+func (s service) checkLog(wantAccepted int, wantSales ...uint32) {
 	var masses, wantMasses []uint64
-	var offers []*ledger.Group
+	var sales []uint32
 	accepted := 0
 	for _, raw := range s.readLog() {
 		entry, err := ledger.DecodeEntry(raw)
@@ -193,7 +197,11 @@ func (s service) checkLog(wantAccepted int) {
 		case *custodyv1.ItemRegister:
 			masses = append(masses, body.Mass.Micrograms)
 		case *custodyv1.Offer:
-			offers = append(offers, event.Group)
+			if event.Group == nil {
+				sales = append(sales, 1)
+			} else if event.Group.Position == 0 {
+				sales = append(sales, uint32(event.Group.Count))
+			}
 		default:
 			accepted++
 		}
@@ -204,8 +212,8 @@ func (s service) checkLog(wantAccepted int) {
 	if !slices.Equal(masses, wantMasses) {
 		s.t.Errorf("the service registered the masses %v, expected each of the list's %d once", masses, serviceStones)
 	}
-	if len(offers) != serviceSold || offers[0] == nil || offers[0].Count != serviceSold {
-		s.t.Errorf("the service's offers have the groups %v, expected one group of %d", offers, serviceSold)
+	if !slices.Equal(sales, wantSales) {
+		s.t.Errorf("the service's sales have the sizes %v, expected %v", sales, wantSales)
 	}
 	if accepted != wantAccepted {
 		s.t.Errorf("the service accepted %d offers, expected %d", accepted, wantAccepted)

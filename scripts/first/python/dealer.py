@@ -1,7 +1,10 @@
 """A complete program for both sides of a sale. It can be killed at any moment and started again.
 
-It knows only the nodes and keys of the genesis, so it stops working when those change. It verifies no summaries,
-demands no witness, and sends no invoices, prices or warnings. docs/developer/clients.md explains it.
+IT CHECKS NOTHING ABOUT THE GOODS. It reads no summaries, so it sells and accepts recalled and sanctioned goods, which
+custody and the Go and TypeScript libraries refuse.
+
+It knows only the nodes and keys of the genesis, so it stops working when those change. It demands no witness, and
+sends no invoices, prices or warnings. docs/developer/protocol.md explains its calls.
 """
 
 import json
@@ -43,7 +46,7 @@ def sell(signer, outbox, buyer, list_path):
     """Registers and offers each stone of a list, whose lines have a stock number, a comma and a weight in carats."""
     for line in filter(str.strip, Path(list_path).read_text(encoding="utf-8").splitlines()):
         number, _, carats = (field.strip() for field in line.partition(","))
-        goods = natural_diamond(signer.key, number, carats)
+        goods = natural_diamond(signer.key, number, carats, events.ACQUISITION_BOUGHT_FROM_NON_MEMBER)
         with outbox.skip_refusal(number):
             # A step's name has all of its values. With another weight or buyer it is a new step, which the ledger judges.
             stone = outbox.record(f"register-{number}-{carats}ct", lambda: signer.sign(item_register=goods))

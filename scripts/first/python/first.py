@@ -1,7 +1,9 @@
 """Registers a stone, sends it and verifies the receipt. dealer.py also survives timeouts and crashes.
 
-It knows only the nodes and keys of the genesis, so it stops working when those change. It verifies no summaries,
-demands no witness, and sends no invoices, prices or warnings.
+IT CHECKS NOTHING ABOUT THE GOODS. It reads no summaries, so it also sends recalled and sanctioned goods.
+
+It knows only the nodes and keys of the genesis, so it stops working when those change. It demands no witness, and
+sends no invoices, prices or warnings.
 """
 
 import json
@@ -26,7 +28,7 @@ def main(genesis_path, key_path, buyer, stock_number, carats):
     key = open_key(key_path, Path(os.environ["CUSTODY_PASSPHRASE_FILE"]).read_bytes().rstrip(b"\r\n"))
     signer = Signer(genesis_file, key)
 
-    stone = signer.sign(item_register=natural_diamond(key, stock_number, carats))
+    stone = signer.sign(item_register=natural_diamond(key, stock_number, carats, "ACQUISITION_BOUGHT_FROM_NON_MEMBER"))
     terms = sale(stone, parse_party(buyer))
     offer = signer.sign(offer=terms)
 

@@ -1,10 +1,11 @@
 """Keeps signed events and their receipts on disk, so that a crash loses nothing and repeats nothing."""
 
+import hashlib
 import os
 import sys
 from contextlib import contextmanager
 from pathlib import Path
-from urllib.parse import quote_plus, unquote_plus
+from urllib.parse import quote, unquote_plus
 
 from custody.v1 import event_pb2 as events
 
@@ -24,6 +25,7 @@ class Outbox:
         # An earlier run may have been killed before its last file's name was on disk.
         sync_folder(self.folder.parent)
         sync_folder(self.folder)
+        self.stems = {unquote_plus(path.stem.partition("@")[0]): path.stem for path in self.folder.glob("*.event")}
 
     def record(self, name, sign):
         """Brings one step onto the ledger. It signs only if no earlier run has saved an event under this name."""
@@ -42,8 +44,7 @@ class Outbox:
 
     def resume(self):
         """Sends the saved events that have no receipt yet."""
-        for path in sorted(self.folder.glob("*.event")):
-            name = unquote_plus(path.stem)
+        for name in sorted(self.stems):
             with self.skip_refusal(name):
                 self.send(name)
 
@@ -57,7 +58,9 @@ class Outbox:
             self.refusals += 1
 
     def path(self, name, extension):
-        return self.folder / (quote_plus(name) + extension)  # a stock number may contain a slash
+        """A stock number may contain a slash. The hash keeps names apart on file systems that ignore case."""
+        stem = self.stems.get(name) or f"{quote(name, safe='')}@{hashlib.sha256(name.encode()).hexdigest()[:12]}"
+        return self.folder / (stem + extension)
 
 
 def write_new(path, data):

@@ -40,7 +40,7 @@ def dsse(payload_type, payload):
     return b"DSSEv1 %d %s %d %s" % (len(payload_type), payload_type, len(payload), payload)
 
 
-def natural_diamond(key, stock_number, carats):
+def natural_diamond(key, stock_number, carats, acquisition):
     """Every field but the reference is required. That keeps a stone from being registered twice."""
     if not stock_number.strip() or not re.fullmatch(r"\d+(\.\d+)?", carats):
         raise ValueError(f"expected a stock number and a weight such as 1.01, got {stock_number!r} and {carats!r}")
@@ -51,7 +51,7 @@ def natural_diamond(key, stock_number, carats):
     return events.ItemRegister(
         material=events.MATERIAL_DIAMOND, nature=events.NATURE_NATURAL,
         form=events.FORM_SINGLE, stage=events.STAGE_POLISHED,
-        acquisition=events.ACQUISITION_STOCK_BEFORE_JOINING,
+        acquisition=acquisition,
         mass=events.Mass(micrograms=int(micrograms), basis=events.MASS_BASIS_STATED),
         origin=[events.OriginComponent(micrograms=int(micrograms), kind=events.ORIGIN_KIND_UNKNOWN)],
         reference=hmac.digest(bytes.fromhex(key["reference_secret"]), identity, "sha256")[:16])

@@ -41,7 +41,7 @@ async function sell(dealer: Dealer, outbox: Outbox, buyer: Buffer, listPath: str
   for (const line of readFileSync(listPath, "utf8").split("\n").filter((line) => line.trim())) {
     const [number, ...rest] = line.split(",").map((field) => field.trim());
     const carats = rest.join(",");
-    const goods = naturalDiamond(carats, { reference: dealer.stockReference(number) });
+    const goods = naturalDiamond(carats, { reference: dealer.stockReference(number), acquisition: "ACQUISITION_BOUGHT_FROM_NON_MEMBER" });
     try {
       // A step's name has all of its values. With another weight or buyer it is a new step, which the ledger judges.
       const stone = await outbox.record(`register-${number}-${carats}ct`, goods);
@@ -53,7 +53,7 @@ async function sell(dealer: Dealer, outbox: Outbox, buyer: Buffer, listPath: str
 }
 
 // Accepts the seller's open offers. With follow, it does so again whenever our goods or offers change.
-// The dealer refuses to accept goods with a stop, such as a recall.
+// The dealer refuses to accept goods with a stop, such as a recall or a ban on their import.
 async function buy(dealer: Dealer, outbox: Outbox, seller: Buffer, follow: boolean) {
   for (let { items, size } = await dealer.list("offeredTo"); ; { items, size } = await dealer.changed(size)) {
     for (const item of items) {

@@ -8,7 +8,8 @@ async function main(args: string[], passphraseFile?: string) {
   const [genesis, key, buyerId, stockNumber, carats] = args;
   const buyer = parseId("party", buyerId);
   const dealer = await Dealer.open({ genesis, key, passphraseFile });
-  const stone = madeItem(await dealer.record(naturalDiamond(carats, { reference: dealer.stockReference(stockNumber) })));
+  const goods = naturalDiamond(carats, { reference: dealer.stockReference(stockNumber), acquisition: "ACQUISITION_BOUGHT_FROM_NON_MEMBER" });
+  const stone = madeItem(await dealer.record(goods));
   const { index } = await dealer.record(sale(stone, buyer));
   console.log(`item ${idText("item", stone.item)} is sent: entry ${index} is final`);
   dealer.close();

@@ -10,7 +10,8 @@ const outbox = await Outbox.open("outbox", dealer);
 const skipRefusal = (error: Error) => (error instanceof Refused ? console.error(error.message) : Promise.reject(error));
 
 const stock: { number: string; carats: string }[] = JSON.parse(readFileSync("stock.json", "utf8"));
-const goods = stock.map(({ number, carats }) => naturalDiamond(carats, { reference: dealer.stockReference(number) }));
+const acquisition = "ACQUISITION_BOUGHT_FROM_NON_MEMBER";
+const goods = stock.map(({ number, carats }) => naturalDiamond(carats, { reference: dealer.stockReference(number), acquisition }));
 const receipts = [];
 for (let at = 0; at < goods.length; at += 10) receipts.push(...(await outbox.recordGroup(`stock-${at}`, goods.slice(at, at + 10))));
 await outbox.recordGroup("invoice-1", receipts.slice(0, 20).map((receipt) => sale(madeItem(receipt), buyer))).catch(skipRefusal);

@@ -5,6 +5,7 @@ import type { AppendGroupResponse__Output } from "../generated/custody/v1/Append
 import type { AppendResponse__Output } from "../generated/custody/v1/AppendResponse.js";
 import type { Event } from "../generated/custody/v1/Event.js";
 import type { GetItemResponse__Output } from "../generated/custody/v1/GetItemResponse.js";
+import type { GetPartyResponse__Output } from "../generated/custody/v1/GetPartyResponse.js";
 import type { GetReceiptResponse__Output } from "../generated/custody/v1/GetReceiptResponse.js";
 import type { ItemView__Output } from "../generated/custody/v1/ItemView.js";
 import type { ListItemsResponse__Output } from "../generated/custody/v1/ListItemsResponse.js";
@@ -13,6 +14,7 @@ import { answerOf, CALL_MS, type Connection, membersProofOf, METADATA, within } 
 import { classify, OutcomeUnknown, Refused, Stopped, Temporary, Unreachable, WrongProof } from "./errors.js";
 import { arrayOf, wholeNumber, wrongValue } from "./exact.js";
 import { eventId, type Id, parseId } from "./ids.js";
+import { importStops } from "./importrules.js";
 import { checkedItem, type Item, movedItem, stopsAmong } from "./items.js";
 import { decodeText, type Key, openKey } from "./keyfile.js";
 import { Nodes, type Retries } from "./nodes.js";
@@ -53,7 +55,7 @@ type Found = { found: Map<string, Summary>; file?: Buffer };
 export type Items = { items: Item[]; size: number };
 
 export type SendOptions = {
-  /** The codes of the stops that a person has accepted, such as "recalled". */
+  /** The codes of the stops that a person has accepted, such as "recalled", or the id of an import rule, such as "us-1ct". */
   accept?: string[];
 };
 
@@ -79,6 +81,7 @@ export class Dealer extends Signer {
   readonly #nodes: Nodes;
   readonly #finalSizes: number[] = []; // of the newest receipt, by the number of recoveries, which may shorten the ledger
   #itemsByReference = new Map<string, Buffer>(); // as find last listed them
+  #country?: string; // of the party, which one node supplies without proof
 
   private constructor(genesisFile: Buffer, key: Key, verifier: Verifier, options: Options) {
     super(genesisFile, key);
@@ -287,7 +290,9 @@ export class Dealer extends Signer {
   async #concernsAt(node: Connection, items: Buffer[]): Promise<Map<string, Concern[]>> {
     try {
       const { found } = await this.#summariesAt(node, items);
-      return new Map(found.values().map(({ id, concerns }) => [id, concerns]));
+      if (found.size === 0) return new Map();
+      const country = (this.#country ??= await countryOf(node, this.party));
+      return new Map(found.values().map((summary) => [summary.id, [...importStops(summary, country, Date.now()), ...summary.concerns]]));
     } catch (error) {
       if (!isRefusal(error, "TOO_LARGE")) throw error;
     }
@@ -331,6 +336,12 @@ export class Dealer extends Signer {
     });
     return verifyAll();
   }
+}
+
+async function countryOf({ ledger }: Connection, party: Buffer): Promise<string> {
+  const answer = await answerOf<GetPartyResponse__Output>((done) => ledger.getParty({ party }, METADATA, within(CALL_MS), done));
+  if (!answer.party?.country) throw new Unreachable("the node answered without the party's country");
+  return answer.party.country;
 }
 
 async function isRecorded({ ledger }: Connection, signed: SignedEvent): Promise<boolean> {

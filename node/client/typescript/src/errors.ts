@@ -7,6 +7,7 @@ import type { RetryInfo__Output } from "../generated/details/RetryInfo.js";
 import type { Status__Output } from "../generated/details/Status.js";
 import type { Concern } from "../generated/verifier/index.js";
 import { idText } from "./ids.js";
+import { IMPORT_RULE } from "./importrules.js";
 import { messageType } from "./protos.js";
 import type { SignedEvent } from "./signing.js";
 
@@ -18,14 +19,15 @@ export class Refused extends Error {
   }
 }
 
-/** The dealer has not sent an offer, an acceptance or a release, because the goods have a stop, such as a recall. */
+/** The dealer has not sent an offer, an acceptance or a release, because the goods have a stop, such as a recall or a ban on their import. */
 export class Stopped extends Refused {
   constructor(readonly item: Buffer, readonly stops: Concern[], position: number) {
     const codes = [...new Set(stops.map(({ code }) => code))];
     const advice = codes.includes("stolen") || codes.includes("lost")
       ? "goods that are reported stolen or lost must be reported recovered first"
       : `to go on all the same, pass { accept: ${JSON.stringify(codes)} }`;
-    super("STOPPED", `item ${idText("item", item)} has a stop (${codes.join(", ")}); ${advice}`, undefined, position);
+    const reasons = stops.filter(({ ground }) => ground === IMPORT_RULE).map(({ code, detail }) => `the import rule ${code} flags it: ${detail}`);
+    super("STOPPED", `item ${idText("item", item)} has a stop (${codes.join(", ")}); ${[...reasons, advice].join("; ")}`, undefined, position);
   }
 }
 

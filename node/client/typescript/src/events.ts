@@ -8,7 +8,7 @@ import type { Offer } from "../generated/custody/v1/Offer.js";
 import type { OpenOffer__Output } from "../generated/custody/v1/OpenOffer.js";
 import type { Output } from "../generated/custody/v1/Output.js";
 import { sha256 } from "./bytes.js";
-import { arrayOf, decodeEvent, plainObject, wholeNumber, wrongValue } from "./exact.js";
+import { arrayOf, decodeEvent, plainObject, wholeNumber, withDefaults, wrongValue } from "./exact.js";
 import { eventId, type Id, idText, itemId, parseId } from "./ids.js";
 import type { Item } from "./items.js";
 import { checkValue } from "./options.js";
@@ -46,29 +46,26 @@ export function micrograms(carats: string): number {
   return mass;
 }
 
-/** Registers a polished natural diamond of unknown origin, from stock before joining. A count above 1 makes it a parcel. */
-export function naturalDiamond(carats: string, fields: ItemRegister = {}): Event {
+/** Registers a polished natural diamond of unknown origin. The fields must have its acquisition. A count above 1 makes it a parcel. */
+export function naturalDiamond(carats: string, fields: ItemRegister & Required<Pick<ItemRegister, "acquisition">>): Event {
   const mass = micrograms(carats);
-  const count = wholeNumber(plainObject(fields, "the fields").count ?? 1, "event.itemRegister.count");
+  const count = wholeNumber(plainObject(fields ?? {}, "the fields").count ?? 1, "event.itemRegister.count");
   if (count === 0) throw new TypeError("event.itemRegister.count is 0; expected 1 or more stones");
-  const itemRegister: ItemRegister = {
+  const usual: ItemRegister = {
     material: "MATERIAL_DIAMOND",
     nature: "NATURE_NATURAL",
     stage: "STAGE_POLISHED",
-    acquisition: "ACQUISITION_STOCK_BEFORE_JOINING",
     mass: { micrograms: mass, basis: "MASS_BASIS_STATED" },
     origin: [{ micrograms: mass, kind: "ORIGIN_KIND_UNKNOWN" }],
     form: count > 1 ? "FORM_COUNTED_PARCEL" : "FORM_SINGLE",
-    ...fields,
-    count: count > 1 ? count : undefined,
   };
-  return { itemRegister };
+  return { itemRegister: { ...withDefaults(fields ?? {}, "the fields", usual), count: count > 1 ? count : undefined } };
 }
 
 /** Offers an item for sale, for a week. The terms can name a part, another mode or another expiry. */
 export function sale(item: ItemRef, buyer: Id, terms: Offer = {}): Event {
   const usual: Offer = { item: refOf(item), to: parseId("party", buyer), mode: "MODE_SALE", expiresAtMs: Date.now() + WEEK_MS };
-  return { offer: { ...usual, ...plainObject(terms, "the terms") } };
+  return { offer: withDefaults(terms, "the terms", usual) };
 }
 
 /** States that all the goods of one of the item's open offers have arrived. */
@@ -84,14 +81,13 @@ export function split(lot: Item, parts: Part[]): Event {
   const inputs = [refOf(lot)];
   if (!lot.matter) throw new Error("the lot has no matter; pass the result of Dealer.item");
   const { material, form, nature, stage, species, countBasis, equalPieces } = lot.matter;
-  const outputs = arrayOf(parts, "the parts").map(({ carats, count, ...fields }): Output => ({
+  const outputs = arrayOf(parts, "the parts").map(({ carats, count, ...fields }) => withDefaults<Output>(fields, "a part", {
     material,
     nature,
     stage,
     description: species ? { species } : undefined,
     mass: { micrograms: micrograms(carats), basis: "MASS_BASIS_STATED" },
     ...(String(count) === "1" ? { form: "FORM_SINGLE" } : { form, count, countBasis, equalPieces }),
-    ...fields,
   }));
   return { transform: { process: "PROCESS_SPLIT", inputs, outputs } };
 }
@@ -101,5 +97,5 @@ export function gradingReport(item: Id, file: Uint8Array, report: Attest & { iss
   checkValue(file, "the report's file", "bytes");
   const claims: Attest["claims"] = [{ claim: "CLAIM_IDENTITY", level: "EVIDENCE_DOCUMENTED" }];
   const usual: Attest = { item: parseId("item", item), kind: "DOCUMENT_KIND_GRADING_REPORT", documentSha256: sha256(file), claims };
-  return { attest: { ...usual, ...plainObject(report, "the report") } };
+  return { attest: withDefaults(report, "the report", usual) };
 }

@@ -1,9 +1,10 @@
-// Encodes an event with exactly the values that it was given, or refuses. Left to itself, protobuf.js converts any value
-// to the field's type: it reads "202000.00" as 2020000, "false" as true, and an id's text as base64.
+// Encodes an event with exactly the values that it was given, apart from their spelling, or refuses. Left to itself,
+// protobuf.js converts any value to the field's type: it reads "202000.00" as 2020000, "false" as true, and an id's text as base64.
 import { inspect, types } from "node:util";
 
 import type { Event, Event__Output } from "../generated/custody/v1/Event.js";
 import { type EnumSchema, type Field, type MessageSchema, messageType, schemas } from "./protos.js";
+import { respelled } from "./spelling.js";
 
 const eventType = messageType<Event>("custody.v1.Event");
 const LARGEST: Record<string, number> = { uint32: 2 ** 32 - 1, uint64: Number.MAX_SAFE_INTEGER };
@@ -26,7 +27,7 @@ export function wholeNumber(value: unknown, path: string, largest = LARGEST.uint
 /** Returns a value in the one form that protobuf.js does not convert. */
 function exactValue(type: string, value: unknown, path: string): unknown {
   const schema = schemas[type];
-  if (schema) return "fields" in schema ? exactMessage(schema, value, path) : enumNumber(schema, value, path);
+  if (schema) return "fields" in schema ? exactMessage(type, schema, value, path) : enumNumber(schema, value, path);
   switch (type) {
     case "uint32":
     case "uint64":
@@ -50,16 +51,16 @@ function enumNumber({ values }: EnumSchema, value: unknown, path: string): numbe
   return found[1];
 }
 
-function exactMessage({ fields, oneofs = {} }: MessageSchema, value: unknown, path: string): object {
-  const message: Record<string, unknown> = {};
+function exactMessage(type: string, { fields, oneofs = {} }: MessageSchema, value: unknown, path: string): object {
+  const exact: Record<string, unknown> = {};
   for (const [name, given] of Object.entries(plainObject(value, path))) {
     if (given === undefined) continue;
     if (!Object.hasOwn(fields, name)) throw new TypeError(`${path}.${name} is not a field; expected one of ${Object.keys(fields).join(", ")}`);
-    const exact = exactField(fields[name], given, `${path}.${name}`);
-    // A node refuses a field that is encoded as zero, and protobuf.js encodes every field that is set.
-    const isZero = !exact || (types.isUint8Array(exact) && exact.length === 0);
-    if (!isZero) message[name] = exact;
+    exact[name] = exactField(fields[name], given, `${path}.${name}`);
   }
+  // A node refuses a field that is encoded as zero, and protobuf.js encodes every field that is set.
+  const isZero = (field: unknown) => !field || (types.isUint8Array(field) && field.length === 0);
+  const message = Object.fromEntries(Object.entries(respelled(type, exact)).filter(([, field]) => !isZero(field)));
   for (const { oneof } of Object.values(oneofs)) {
     const given = oneof.filter((name) => name in message);
     if (given.length > 1) throw new TypeError(`${path} has ${given.join(" and ")}; expected only one of them`);
@@ -77,6 +78,13 @@ function exactField({ type, rule }: Field, given: unknown, path: string): unknow
 export function arrayOf<Element>(value: Element[], path: string): Element[] {
   if (!Array.isArray(value)) throw wrongValue(path, value, "an array");
   return [...value];
+}
+
+/** Returns a copy of some fields, with a default for each that is missing, null or undefined. */
+export function withDefaults<Fields extends object>(fields: Fields, path: string, defaults: Fields): Fields {
+  const filled = { ...plainObject(fields, path) } as Fields;
+  for (const name of Object.keys(defaults) as (keyof Fields)[]) filled[name] ??= defaults[name];
+  return filled;
 }
 
 /** Refuses an instance of a class, which could have fields that Object.entries and spreading leave out. */

@@ -8,7 +8,7 @@ type Flag = "recalled" | "stolen" | "lost";
 
 /** An item's state, which one node supplies without proof, and its concerns, which a quorum has signed. */
 export type Item = Omit<ItemView__Output, Flag | "news"> & {
-  /** The stops, warnings and notes of the item's summary, the most serious first. */
+  /** The stops of the import rules, and then the stops, warnings and notes of the item's summary. */
   concerns: Concern[];
   /** The concerns that keep a dealer from trading the item. If the nodes gave no summary, that is "not-checked". */
   stops: Concern[];

@@ -4,6 +4,7 @@ import fs from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 
 import type { Event } from "../generated/custody/v1/Event.js";
+import { sha256 } from "./bytes.js";
 import { checkSendOptions, type Dealer, type SendOptions } from "./dealer.js";
 import { Refused } from "./errors.js";
 import { arrayOf, decodeEvent, encodeEvent, wrongValue } from "./exact.js";
@@ -22,13 +23,15 @@ export type OutboxOptions = {
 type OrLater<Value> = Value | (() => Value | Promise<Value>);
 
 const GROUP_HEADING = "custody-group/v1\n";
-const NAME_BYTES_MAX = 255 - ".receipt".length; // a file's name has at most 255 bytes
+const STEM_BYTES_MAX = 255 - ".receipt".length; // a file's name has at most 255 bytes
 
 /**
- * A folder with up to two files for each named step of the work. NAME.event has the signed event or group, and is on disk
- * before any node sees it. NAME.receipt has the verified proofs that the step is final.
+ * A folder with up to two files for each named step of the work. STEM.event has the signed event or group, and is on disk
+ * before any node sees it. STEM.receipt has the verified proofs that the step is final. The Go library has the same format.
  */
 export class Outbox {
+  private stems = new Map<string, string>(); // of the files that were there at the start, by the step's name
+
   private constructor(private folder: string, private dealer: Dealer, private options: OutboxOptions) {}
 
   /** Opens or creates the folder, and finishes the steps that an earlier run has begun. */
@@ -41,8 +44,9 @@ export class Outbox {
     await syncFolder(folder);
 
     const files = new Set(await fs.readdir(folder));
-    const steps = [...files].filter((file) => file.endsWith(".event")).map((file) => basename(file, ".event"));
-    for (const name of steps.filter((step) => !files.has(`${step}.receipt`)).map(decodeURIComponent)) {
+    const stems = [...files].filter((file) => file.endsWith(".event")).map((file) => basename(file, ".event"));
+    outbox.stems = new Map(stems.map((stem) => [nameOf(stem), stem]));
+    for (const name of stems.filter((stem) => !files.has(`${stem}.receipt`)).map(nameOf)) {
       try {
         await outbox.finish(name, await outbox.load(name));
       } catch (error) {
@@ -69,10 +73,9 @@ export class Outbox {
 
   /** Resolves to a step's events, which it signs and saves if the step is new. A later run sends what is saved, so it checks first. */
   private async save(name: string, bodies: OrLater<Event[]>, options?: SendOptions): Promise<SignedEvent[]> {
-    checkName(name);
     checkSendOptions(options);
-    this.dealer.demandOpen();
     const path = this.path(name, ".event");
+    this.dealer.demandOpen();
     if (!(await readIfExists(path))) {
       const signed = this.dealer.signGroup(typeof bodies === "function" ? await bodies() : bodies);
       if (signed.length === 0) return [];
@@ -114,17 +117,22 @@ export class Outbox {
   }
 
   private path(name: string, extension: string): string {
-    return join(this.folder, encodeURIComponent(name) + extension); // a stock number may contain a slash
+    return join(this.folder, (this.stems.get(name) ?? stemOf(name)) + extension);
   }
 }
 
-function checkName(name: string) {
+/** A stock number may contain a slash, and Windows forbids a star. The hash keeps names apart on file systems that ignore case. */
+function stemOf(name: string): string {
   const isText = typeof name === "string" && name !== "" && name.isWellFormed();
   if (!isText) throw wrongValue("the step's name", name, "text, such as the number of its invoice");
-  if (encodeURIComponent(name).length > NAME_BYTES_MAX) {
-    throw wrongValue("the step's name", name, `at most ${NAME_BYTES_MAX} characters after encodeURIComponent`);
-  }
+  const escaped = encodeURIComponent(name).replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
+  const stem = `${escaped}@${sha256(Buffer.from(name)).toString("hex", 0, 6)}`;
+  if (stem.length > STEM_BYTES_MAX) throw wrongValue("the step's name", name, "a shorter text");
+  return stem;
 }
+
+/** Release 0.9.0 added no hash, and its examples in other languages wrote a plus for a space. */
+const nameOf = (stem: string) => decodeURIComponent(stem.split("@")[0].replaceAll("+", " "));
 
 /** Returns what events say, without the values that differ when a program builds the same step again later. */
 function gistOf(events: Buffer[]): string {

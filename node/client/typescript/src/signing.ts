@@ -3,13 +3,15 @@ import { createHmac, createPrivateKey, randomBytes, sign } from "node:crypto";
 
 import type { Event } from "../generated/custody/v1/Event.js";
 import { dsse, EVENT_TYPE, sha256 } from "./bytes.js";
-import { arrayOf, encodeEvent, plainObject } from "./exact.js";
+import { Refused } from "./errors.js";
+import { arrayOf, decodeEvent, encodeEvent, plainObject, withDefaults } from "./exact.js";
 import { keyId, parseId } from "./ids.js";
 import type { Key } from "./keyfile.js";
-import { messageType } from "./protos.js";
+import { type EnumSchema, messageType, schemas } from "./protos.js";
 
 export const WEEK_MS = 7 * 24 * 3600 * 1000;
 const SECONDS_MAX = 1e10; // the year 2286 in seconds, and April 1970 in milliseconds
+const ACQUISITIONS = Object.keys((schemas.Acquisition as EnumSchema).values).slice(1);
 
 export type SignedEvent = { event: Buffer; signatures: Buffer[] };
 
@@ -37,15 +39,17 @@ export class Signer {
     const isInSeconds = Number(plainObject(body, "the event").occurredAtMs ?? Date.now()) < SECONDS_MAX;
     if (isInSeconds) throw new Error(`event.occurredAtMs is ${body.occurredAtMs}, which is in 1970; give milliseconds, not seconds`);
     const keys = [this.#key, ...otherKeys].sort((a, b) => keyId(publicKeyOf(a)).compare(keyId(publicKeyOf(b))));
-    const event = encodeEvent({
+    const event = encodeEvent(withDefaults(body, "the event", {
       ledgerId: this.ledgerId,
       party: this.party,
       signers: keys.map(publicKeyOf),
       nonce: randomBytes(16),
       occurredAtMs: Date.now(),
       notAfterMs: Date.now() + WEEK_MS,
-      ...body,
-    });
+    }));
+    if (decodeEvent(event).itemRegister?.acquisition === "ACQUISITION_UNSPECIFIED") {
+      throw new Refused("MISSING_FIELD", `say how the goods came to you, with one of ${ACQUISITIONS.join(", ")}`, "item_register.acquisition");
+    }
     return { event, signatures: keys.map((key) => signWith(key, EVENT_TYPE, event)) };
   }
 

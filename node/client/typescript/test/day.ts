@@ -2,12 +2,14 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 
-import { acceptance, Dealer, gradingReport, madeItem, micrograms, naturalDiamond, Refused, sale, split } from "custodyledger";
+import { acceptance, Dealer, gradingReport, madeItem, micrograms, Refused, sale, split } from "custodyledger";
+
+import { diamond } from "./support.js";
 
 const [genesis, sellerKey, buyerKey, passphraseFile, summariesPath] = process.argv.slice(2);
 const seller = await Dealer.open({ genesis, key: sellerKey, passphraseFile });
 const buyer = await Dealer.open({ genesis, key: buyerKey, passphraseFile });
-const goods = (number: string, carats: string, count?: number) => naturalDiamond(carats, { count, reference: seller.stockReference(number) });
+const goods = (number: string, carats: string, count?: number) => diamond(carats, { count, reference: seller.stockReference(number) });
 const refusal = (reason: string) => (error: unknown) => error instanceof Refused && error.reason === reason;
 
 // 500 stones and a parcel are registered at once, and a group with one duplicate is refused as a whole.
@@ -15,8 +17,8 @@ const list = Array.from({ length: 500 }, (_, i) => goods(`DAY-${i}`, "0.29"));
 const [parcel, ...stones] = (await seller.send(seller.signGroup([goods("DAY-P", "10", 100), ...list]))).map((receipt) => madeItem(receipt));
 await assert.rejects(seller.send(seller.signGroup([goods("DAY-NEW", "1"), list[0]])), { reason: "REFERENCE_TAKEN", position: 1 });
 await seller.record(goods("DAY-NEW", "1"));
-await seller.record(naturalDiamond("1.01", { origin: [{ micrograms: micrograms("1.01"), kind: "ORIGIN_KIND_MINED", countries: ["BW"] }] }));
-await assert.rejects(seller.record(naturalDiamond("1", { description: { clarity: "vs1" } })), refusal("INVALID_FIELD"));
+await seller.record(diamond("1.01", { origin: [{ micrograms: micrograms("1.01"), kind: "ORIGIN_KIND_MINED", countries: ["BW"] }] }));
+await assert.rejects(seller.record(diamond("1", { description: { clarity: "VS9" } })), refusal("INVALID_FIELD"));
 
 // A report, and a corrected weight.
 await seller.record(gradingReport(stones[0].item, Buffer.from("a made-up report"), { issuer: "Example Laboratory", number: "1234567890" }));

@@ -6,8 +6,8 @@ import { inspect } from "node:util";
 
 import protobuf from "protobufjs";
 
-import { type Event, micrograms, naturalDiamond } from "../src/index.js";
-import { madeUpSigner, seeded } from "./support.js";
+import { type Event, micrograms } from "../src/index.js";
+import { diamond, madeUpSigner, seeded } from "./support.js";
 
 // The test reads the .proto files and decodes by itself, so that it shares no code with the package.
 const root = new protobuf.Root();
@@ -26,10 +26,11 @@ function* leavesOf(type: protobuf.Type, seen = new Set<protobuf.Type>()): Genera
 
 /** Returns what the signed event has in a field that was given a value, or undefined if the signer refuses. */
 function signedValue(path: protobuf.Field[], value: unknown): { decoded: unknown } | undefined {
-  const body = path.reduceRight((inner, { name, repeated }) => ({ [name]: repeated ? [inner] : inner }), value);
+  const body = path.reduceRight((inner, { name, repeated }) => ({ [name]: repeated ? [inner] : inner }), value) as Event;
+  if (body.itemRegister && path[1].name !== "acquisition") body.itemRegister.acquisition = "ACQUISITION_PRODUCED";
   let bytes: Buffer;
   try {
-    bytes = signer.sign(body as Event).event;
+    bytes = signer.sign(body).event;
   } catch {
     return undefined;
   }
@@ -54,6 +55,9 @@ function valuesOf(random: (bound: number) => number): unknown[] {
 function isSame(field: protobuf.Field, given: unknown, decoded: unknown): boolean {
   if (field.resolvedType instanceof protobuf.Enum) return (typeof given === "string" ? field.resolvedType.values[given] : given) === decoded;
   if (field.type === "bytes") return given instanceof Uint8Array && Buffer.from(decoded as Uint8Array).equals(given);
+  const letters = (text: unknown) => String(text).replace(/[\s./-]/g, "").toUpperCase();
+  const isRespelled = field.parent?.name === "Description" || /^(issuer|number|countr.*|processedIn|customsOrigin|exportedFrom)$/.test(field.name);
+  if (field.type === "string" && isRespelled) return typeof given === "string" && letters(given) === letters(decoded);
   if (field.type === "string" || field.type === "bool") return given === decoded;
   return ["number", "bigint", "string"].includes(typeof given) && String(given) === String(decoded);
 }
@@ -81,6 +85,8 @@ await test("null leaves any field out", () => {
   for (const path of leavesOf(EVENT)) {
     const { name, repeated } = path.at(-1)!;
     if (repeated) assert.equal(signedValue(path, null), undefined, `${name} takes null as an element`);
+    else if (path[1]?.name === "acquisition") continue; // which is refused
+    else if (path[0].name === "nonce" || path[0].name.endsWith("Ms")) assert.ok(signedValue(path, null), name); // whose default varies
     else assert.deepEqual(signedValue(path, null), signedValue(path, undefined) ?? "a signed event", name);
   }
 });
@@ -92,8 +98,8 @@ await test("no part of an event is dropped", () => {
     }
   }
   const wrongFields = [{ colour: "G" }, { colour: "" }, { mass: new Mass() }, { mass: 5 }, { origin: {} }, { origin: [null] }, { origin: Array(1) }];
-  for (const fields of wrongFields) assert.throws(() => signer.sign(naturalDiamond("1", fields as object)), /itemRegister/, inspect(fields));
-  assert.throws(() => signer.sign({ ...naturalDiamond("1"), offer: {} }), /itemRegister and offer/);
+  for (const fields of wrongFields) assert.throws(() => signer.sign(diamond("1", fields as object)), /itemRegister/, inspect(fields));
+  assert.throws(() => signer.sign({ ...diamond("1"), offer: {} }), /itemRegister and offer/);
 });
 
 await test("carats become exactly that mass, or are refused", () => {

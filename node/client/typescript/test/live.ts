@@ -1,15 +1,16 @@
 // Tries bad news, the outbox and wrong requests against the demo, after 'source demo/env'. The goods are made up.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { mkdtempDisposableSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { globSync, mkdtempDisposableSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 
 import * as custody from "custodyledger";
-import { acceptance, Dealer, type Event, type Item, madeItem, micrograms, naturalDiamond, Outbox, sale } from "custodyledger";
+import { acceptance, Dealer, type Event, type Item, madeItem, micrograms, Outbox, sale } from "custodyledger";
 
 import { services } from "../src/protos.js";
+import { diamond } from "./support.js";
 
 const { CUSTODY_GENESIS: genesis, CUSTODY_PASSPHRASE_FILE: passphraseFile, DEMO, SELLER_KEY, BUYER_KEY } = process.env as Record<string, string>;
 const open = (key: string) => Dealer.open({ genesis, key, passphraseFile });
@@ -18,7 +19,7 @@ const second = await custody.openKey(`${DEMO}/keys/mumbai.key`, passphraseFile);
 using folder = mkdtempDisposableSync(join(tmpdir(), "outboxes-"));
 
 const origin = (producer: string) => [{ micrograms: micrograms("1"), kind: "ORIGIN_KIND_MINED" as const, countries: ["BW"], producer }];
-const register = async (producer = "Another Mine") => madeItem(await seller.record(naturalDiamond("1", { origin: origin(producer) })));
+const register = async (producer = "Another Mine") => madeItem(await seller.record(diamond("1", { origin: origin(producer) })));
 const newProducer = () => `Example Mining ${randomUUID().slice(0, 8)}`;
 const codesOf = ({ stops }: Pick<Item, "stops">) => stops.map(({ code }) => code);
 const stopped = (code: string, position = 0) => (error: unknown) => {
@@ -72,14 +73,14 @@ await test("a buyer's watch wakes for the recall of the producer of goods that i
 await test("a watch outlasts the dealer's patience", async (t) => {
   const dealer = await Dealer.open({ genesis, key: SELLER_KEY, passphraseFile, patienceMs: 0 });
   t.after(() => dealer.close());
-  const { index } = await seller.record(naturalDiamond("1"));
+  const { index } = await seller.record(diamond("1"));
   const fail = () => assert.fail(new custody.Unreachable("a made-up outage"));
   const outage = t.mock.method(services.LedgerService.prototype, "watch", fail, { times: 3 });
   assert.deepEqual([(await dealer.watch(index).next()).value, outage.mock.callCount()], [index, 3]);
 });
 
 await test("summaries come in the order given", async () => {
-  const stones = ["D", "E", "F"].map((colour) => naturalDiamond("1", { description: { colour, cut: null } }));
+  const stones = ["D", "E", "F"].map((colour) => diamond("1", { description: { colour, cut: null } }));
   const made = (await seller.send(seller.signGroup(stones))).map((receipt, at) => ({ id: madeItem(receipt).item, colour: "DEF"[at] }));
   const unknown = { id: Buffer.alloc(20, 1), colour: undefined };
   const asked = [unknown, ...made.toSorted((a, b) => b.id.compare(a.id)), made[0]];
@@ -90,7 +91,7 @@ await test("summaries come in the order given", async () => {
 });
 
 await test("a buyer's watch wakes for a late finding on the lot that its goods came from", async () => {
-  const lot = madeItem(await seller.record(naturalDiamond("10", { count: 10 })));
+  const lot = madeItem(await seller.record(diamond("10", { count: 10 })));
   await seller.record(sale(lot, buyer.party, { part: { micrograms: micrograms("2"), count: 2 } }));
   const offered = await buyer.item(lot.item);
   const bought = madeItem(await buyer.record(acceptance(offered, offered.openOffers[0])));
@@ -127,7 +128,7 @@ await test("goods with a stop are not offered, accepted or released, unless the 
 
 await test("an item is found by its stock number, and by every form of its id", async () => {
   const [number, partNumber] = [randomUUID(), randomUUID()];
-  const goods = (carats: string) => naturalDiamond(carats, { count: 10, reference: seller.stockReference(number) });
+  const goods = (carats: string) => diamond(carats, { count: 10, reference: seller.stockReference(number) });
   assert.equal(await seller.find(number), undefined);
   const mistake = madeItem(await seller.record(goods("1")));
   assert.deepEqual((await seller.find(number))?.item, mistake.item);
@@ -152,7 +153,7 @@ await test("an item is found by its stock number, and by every form of its id", 
 
 await test("a request that can never succeed fails at once", async () => {
   const dealer = await Dealer.open({ genesis, key: SELLER_KEY, passphraseFile, onRetry: (error) => assert.fail(error) });
-  const large = naturalDiamond("1", { origin: Array(8).fill(origin("x".repeat(128))[0]) });
+  const large = diamond("1", { origin: Array(8).fill(origin("x".repeat(128))[0]) });
   await assert.rejects(dealer.send(dealer.signGroup(Array(1000).fill(large))), { reason: "TOO_LARGE" });
   await assert.rejects(dealer.item("A-17"), /no item id/);
   await assert.rejects(dealer.list("mine" as never), /no list/);
@@ -162,20 +163,20 @@ await test("a request that can never succeed fails at once", async () => {
   // The outbox must not save such a step, which the next run would send.
   const path = join(folder.path, "wrong");
   const outbox = await Outbox.open(path, dealer);
-  await assert.rejects(outbox.record("x".repeat(300), naturalDiamond("1")), /the step's name/);
-  await assert.rejects(outbox.record("step", naturalDiamond("1"), { accept: "recalled" as never }), /accept/);
+  await assert.rejects(outbox.record("x".repeat(300), diamond("1")), /the step's name/);
+  await assert.rejects(outbox.record("step", diamond("1"), { accept: "recalled" as never }), /accept/);
   dealer.close();
   const isClosed = { name: "Error", message: /is closed/ };
   await assert.rejects(dealer.list("owner"), isClosed);
-  await assert.rejects(dealer.record(naturalDiamond("1")), isClosed);
-  await assert.rejects(outbox.record("step", naturalDiamond("1")), isClosed);
+  await assert.rejects(dealer.record(diamond("1")), isClosed);
+  await assert.rejects(outbox.record("step", diamond("1")), isClosed);
   assert.deepEqual(readdirSync(path), []);
 });
 
 await test("an outbox records each step once", async () => {
   const path = join(folder.path, "once");
   const outbox = await Outbox.open(path, seller);
-  const stones = [naturalDiamond("1"), naturalDiamond("2")];
+  const stones = [diamond("1"), diamond("2")];
   const [receipts, repeated] = await Promise.all([outbox.recordGroup("A/1", stones), outbox.recordGroup("A/1", stones)]);
   assert.deepEqual(repeated.map(({ index }) => index), receipts.map(({ index }) => index));
   const saved = await outbox.recordGroup("A/1", () => assert.fail("a finished step needs no bodies"));
@@ -185,10 +186,18 @@ await test("an outbox records each step once", async () => {
   await assert.rejects((await Outbox.open(path, buyer)).recordGroup("A/1", stones), /another party/);
 
   // A crash before the receipt was saved leaves the step to the next run.
-  rmSync(join(path, "A%2F1.receipt"));
+  rmSync(globSync(join(path, "A%2F1@*.receipt"))[0]);
   const finished: unknown[] = [];
   await Outbox.open(path, seller, { onFinal: (name, [{ index }]) => finished.push(name, index) });
   assert.deepEqual(finished, ["A/1", receipts[0].index]);
+});
+
+await test("the files of steps differ in more than case, and have no star", async () => {
+  const path = join(folder.path, "case");
+  const outbox = await Outbox.open(path, seller);
+  for (const name of ["a1*", "A1*"]) await outbox.record(name, () => diamond("1"));
+  const files = readdirSync(path).filter((file) => !file.includes("*"));
+  assert.equal(new Set(files.map((file) => file.toLowerCase())).size, 4);
 });
 
 await test("a refused step frees its name, and is not sent later", async () => {
@@ -198,7 +207,7 @@ await test("a refused step frees its name, and is not sent later", async () => {
   await assert.rejects(outbox.record("sale", sale({ ...stone, prev: Buffer.alloc(32, 1) }, buyer.party)), { reason: "STALE_PREV" });
   assert.deepEqual(readdirSync(path), []);
   const { proof } = await outbox.record("sale", sale(stone, buyer.party));
-  assert.equal(readFileSync(join(path, "sale.receipt"), "utf8"), proof);
+  assert.equal(readFileSync(globSync(join(path, "sale@*.receipt"))[0], "utf8"), proof);
 });
 
 for (const dealer of [seller, buyer, association]) dealer.close();

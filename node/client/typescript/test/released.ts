@@ -4,9 +4,10 @@ import assert from "node:assert/strict";
 import fs from "node:fs";
 
 import { decodeEvent } from "../src/exact.js";
-import { type Dealer, naturalDiamond, Outbox } from "../src/index.js";
+import { type Dealer, Outbox } from "../src/index.js";
 import { decodeSigned, type SignedEvent } from "../src/signing.js";
 import { readReceipts, type Receipt } from "../src/verifier.js";
+import { diamond } from "./support.js";
 
 process.chdir(process.argv[2]);
 const unfinished = decodeSigned(fs.readFileSync("outbox/unfinished.event"));
@@ -25,7 +26,7 @@ const dealer = {
 
 const print = (name: string, receipts: Receipt[]) => console.log(`${name} at ${receipts.map(({ index }) => index)}`);
 const outbox = await Outbox.open("outbox", dealer, { onFinal: (name, receipts) => print(`sent again: ${name}`, receipts) });
-print("register T/1", [await outbox.record("register T/1", naturalDiamond("0.31"))]);
-print("invoice-75", await outbox.recordGroup("invoice-75", [naturalDiamond("0.32"), naturalDiamond("0.33")]));
-print("unfinished", [await outbox.record("unfinished", naturalDiamond("0.34"))]);
-await assert.rejects(outbox.record("register T/1", naturalDiamond("0.32")), /signed with other values/);
+print("register T/1", [await outbox.record("register T/1", diamond("0.31"))]);
+print("invoice-75", await outbox.recordGroup("invoice-75", [diamond("0.32"), diamond("0.33")]));
+print("unfinished", [await outbox.record("unfinished", diamond("0.34"))]);
+await assert.rejects(outbox.record("register T/1", diamond("0.32")), /signed with other values/);

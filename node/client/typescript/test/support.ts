@@ -1,7 +1,7 @@
 // What several tests share.
 import { createHash, createPrivateKey, createPublicKey } from "node:crypto";
 
-import { idText, type Key, Signer } from "../src/index.js";
+import { type Event, idText, type Key, naturalDiamond, Signer } from "../src/index.js";
 
 /** The seeds of the vectors' keys are names, padded with zeros. */
 export function keyOf(name: string): Key {
@@ -18,3 +18,8 @@ export function seeded(seed: string): (bound: number) => number {
   let count = 0;
   return (bound) => createHash("sha256").update(`${seed} ${count++}`).digest().readUIntBE(0, 6) % bound;
 }
+
+/** Is like naturalDiamond, for stock from before joining. */
+export const diamond = (carats: string, fields: NonNullable<Event["itemRegister"]> = {}) => {
+  return naturalDiamond(carats, { acquisition: "ACQUISITION_STOCK_BEFORE_JOINING", ...fields });
+};

@@ -10,7 +10,7 @@ import { classify } from "../src/errors.js";
 import { itemId, keyId } from "../src/ids.js";
 import * as custody from "../src/index.js";
 import { messageType } from "../src/protos.js";
-import { keyOf, madeUpSigner } from "./support.js";
+import { diamond, keyOf, madeUpSigner } from "./support.js";
 
 const read = (path: string) => readFileSync(new URL(`../../../../../../ledger/${path}`, import.meta.url));
 const vectors = (name: string) => JSON.parse(read(`testdata/vectors/${name}.json`).toString());
@@ -140,8 +140,8 @@ await test("wrong input is not signed", () => {
   assert.throws(() => custody.acceptance({ item: Buffer.alloc(20), prev: Buffer.alloc(32) }, undefined), /no open offer/);
   assert.throws(() => custody.sale({ item: Buffer.alloc(20), prev: Buffer.alloc(32) }, "TEXT" as never), /no party id/);
   const signer = madeUpSigner();
-  assert.throws(() => signer.sign({ ...custody.naturalDiamond("1"), occurredAtMs: 1_800_000_000 }), /occurredAtMs/);
-  signer.sign({ ...custody.naturalDiamond("1"), occurredAtMs: 1_800_000_000_000 });
+  assert.throws(() => signer.sign({ ...diamond("1"), occurredAtMs: 1_800_000_000 }), /occurredAtMs/);
+  signer.sign({ ...diamond("1"), occurredAtMs: 1_800_000_000_000 });
 });
 
 await test("an error has the pause that the node asks for", () => {

@@ -1,38 +1,14 @@
 // The countries and businesses in a record that the built-in import rules list, in the words of a certificate.
-// A test holds them against policies.Listings.
+// A test holds them against builtin.Listings.
 import { unique } from './bytes.js';
 import { materialOf, splitRemoved } from './fixes.js';
-import { nameMatcher } from './names.js';
-import { schema } from './schema.js';
+import { listedBusinesses, listedCountries } from './listed.js';
 import { sortedSet } from './sources.js';
 import { onePieceOf } from './summarywords.js';
 import { capital, country, isStone, listed, phrase, qualified, stoneCount } from './words.js';
-/** @import { ListingRule } from './schema.js' */
-/** @import { Origin, Part, Summary } from './summarytypes.js' */
+/** @import { Part, Summary } from './summarytypes.js' */
 
 /** @typedef {{text: string, countries: string[], name?: string}} Listing Its text is a clause. It is a fact, and no verdict. */
-/** @typedef {'mine' | 'producer' | 'refiner' | 'maker'} BusinessRole */
-
-/** @type {(list: string[], value?: string) => boolean} */
-const ruleAllows = (list, value = '') => !list.length || list.includes(value);
-
-/** @type {(origin: Origin, field: 'countries' | 'producers' | 'refiners') => string[]} Leaves out what only a slip stated. */
-const alsoNamedIn = ({ earlier, slips }, field) => earlier[field].filter(value => !slips[field].includes(value));
-
-/** @type {(origin: Origin, code: string) => boolean} */
-const namesCountry = (origin, code) => origin.countries.includes(code) || alsoNamedIn(origin, 'countries').includes(code);
-
-/** @type {(part: Part) => string[]} It follows screen.Policy.Lists. */
-function listedCountries(part) {
-  const { hands, exported_from: exported, processed_in: processed, customs_origin: customs } = part.screening;
-  /** @type {(rule: ListingRule, origin: Origin) => boolean} */
-  const covers = (rule, origin) => Boolean(part.unlisted) ||
-    ruleAllows(rule.materials, part.material) && ruleAllows(rule.metals, origin.metal) && ruleAllows(rule.species, part.species);
-  return sortedSet(schema.listed.rules.flatMap(rule => part.origin.filter(origin => covers(rule, origin)).flatMap(origin => [
-    [[...origin.countries, ...origin.earlier.countries], rule.mined_in], [hands, rule.party_countries],
-    [exported.countries, rule.exported_from], [processed.countries, rule.processed_in], [customs.countries, rule.customs_origin],
-  ].flatMap(([stated, ofRule]) => stated.filter(code => ofRule.includes(code))))));
-}
 
 /** @type {(part: Part, isOneOfSeveral: boolean) => string} A count tells stones from the other stones of a piece. */
 function listedMaterial(part, isOneOfSeveral) {
@@ -62,41 +38,9 @@ function countryListings(summary, part) {
   ];
 }
 
-/** @type {{rule: ListingRule, isMine: (name: string) => boolean, isProducer: (name: string) => boolean}[] | undefined} */
-let nameListings;
-
-/** @type {(part: Part, origin: Origin, role: BusinessRole, name: string) => boolean} It follows policies.ListedNames. */
-function isListedName(part, origin, role, name) {
-  nameListings ??= schema.listed.rules.filter(rule => rule.mines.length || rule.producers.length)
-    .map(rule => ({ rule, isMine: nameMatcher(rule.mines, false), isProducer: nameMatcher(rule.producers, true) }));
-  return nameListings.some(({ rule, isMine, isProducer }) => {
-    const isFromThere = !rule.only_from.length || rule.only_from.some(code => namesCountry(origin, code));
-    const isCovered = ruleAllows(rule.materials, part.material) && ruleAllows(rule.metals, origin.metal) && isFromThere;
-    return isCovered && (role === 'mine' ? isMine : isProducer)(name);
-  });
-}
-
-/** @type {(part: Part, origin: Origin) => Record<BusinessRole, (string | undefined)[]>} */
-function businessesOf(part, origin) {
-  // A summary before version 4, or with too many makers, lists none. A bar then still has its own serial.
-  const ownMakers = origin.alloying ? [] : part.numbers.filter(({ kind }) => kind === 'bar_serial').map(({ issuer }) => issuer);
-  return {
-    mine: [origin.mine, ...origin.alternatives.map(source => source.mine)],
-    producer: [origin.producer, ...alsoNamedIn(origin, 'producers')],
-    refiner: [origin.refiner, ...origin.refined_by, ...alsoNamedIn(origin, 'refiners')],
-    maker: origin.makers.length ? origin.makers : ownMakers,
-  };
-}
-
-/** @type {BusinessRole[]} */
-const roles = ['mine', 'producer', 'refiner', 'maker'];
-
 /** @type {(part: Part) => Listing[]} */
-const businessListings = part => part.origin.flatMap(origin => roles.flatMap(role => businessesOf(part, origin)[role].flatMap(stated => {
-  if (!stated || !isListedName(part, origin, role, stated)) return [];
-  const name = stated.trim().replace(/\s+/g, ' ');
-  return { countries: [], name, text: `the record names ${name} as the ${role} of the ${materialOf(part)}` };
-})));
+const businessListings = part => listedBusinesses(part)
+  .map(({ role, name }) => ({ countries: [], name, text: `the record names ${name} as the ${role} of the ${materialOf(part)}` }));
 
 /**
  * Returns the listings of some goods.

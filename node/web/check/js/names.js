@@ -115,3 +115,17 @@ export function nameMatcher(list, readsStamps) {
   }
   return name => Boolean(known.get(name) ?? known.set(name, isListed(name)).get(name));
 }
+
+/**
+ * Returns a function that reports whether a name is one of a list, apart from its spelling and legal form.
+ * @param {string[]} list
+ * @param {string[]} [stamped] the names that a stamp may stand for
+ * @returns {(name?: string) => boolean}
+ */
+export const sameNameMatcher = (list, stamped) => name => {
+  if (!name || !list.length) return false;
+  const isStamp = stamped && name === name.toUpperCase() && !name.includes(' ');
+  const readings = [name, isStamp ? spellOut(name, spellingsOf(stamped.map(other => other.toLowerCase()))) : name];
+  const keys = readings.map(reading => parseCompanyName(reading).key);
+  return list.some(other => keys.includes(parseCompanyName(other).key));
+};

@@ -53,7 +53,7 @@ export const keyedHash = ({ id }, fileHash) =>
   hex(sha256('custody/summary-file/v1\n', unhex(id), unhex(fileHash)).subarray(0, 16));
 
 /** @type {(payload: Uint8Array) => Omit<Summary, 'signers'>} */
-function parseSummary(payload) {
+export function parseSummary(payload) {
   const r = new Reader(payload, 'a summary'), version = r.number(1);
   demand(version <= 4, 'unable', 'the summary is of a newer version; get this page again from an association');
   const head = {
@@ -145,7 +145,7 @@ function summaryPart(message, index) {
   /** @type {Origin[]} */
   const origin = [];
   for (const { source, ...rest } of message.origins) {
-    const next = { ...rest, ...source, countries: source.countries?.split(' ') ?? [] };
+    const next = { ...rest, ...source, source, countries: source.countries?.split(' ') ?? [] };
     const shared = sharedCountries(origin.at(-1), next), stated = next.earlier.countries;
     demandCanonical(next.same_countries ? shared.length && !stated.length : !stated.length || !same(stated, shared));
     if (next.same_countries) next.earlier.countries = shared;

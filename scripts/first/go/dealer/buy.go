@@ -11,12 +11,8 @@ import (
 )
 
 // buy accepts the seller's open offers. With follow, it does so again whenever the dealer's goods or offers change.
-// The dealer refuses to accept goods with a stop, such as a recall.
+// The dealer refuses to accept goods with a stop, such as a recall or a ban on their import.
 func buy(ctx context.Context, dealer *client.Dealer, box *outbox, seller ledger.PartyID, follow bool) error {
-	// An acceptance that was recorded just before a crash has closed its offer, but still lacks its receipt.
-	if err := box.resume(ctx); err != nil {
-		return err
-	}
 	var next uint64
 	err := retry(ctx, func() error {
 		status, err := dealer.Status(ctx)
@@ -58,8 +54,8 @@ func accept(ctx context.Context, dealer *client.Dealer, box *outbox, seller ledg
 		if isOurs && isWholeSale && !offer.Expired && !offer.Declined {
 			// If the item changes first, the ledger refuses this acceptance, and the next one gets a new name.
 			name := fmt.Sprintf("accept-%s-%d", ref.Item, item.LastIndex)
-			_, err := box.record(ctx, name, func() (ledger.SignedEvent, error) {
-				return dealer.Accept(ref, ledger.EventID(offer.EventId), seller)
+			_, err := box.record(ctx, name, func(author *client.Author) (ledger.SignedEvent, error) {
+				return author.Accept(ref, ledger.EventID(offer.EventId), seller)
 			})
 			return err
 		}

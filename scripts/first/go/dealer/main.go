@@ -43,7 +43,7 @@ func run(ctx context.Context, args []string) error {
 		return err
 	}
 	defer dealer.Close()
-	box, err := openOutbox(folder, dealer)
+	box, err := openOutbox(ctx, folder, dealer)
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func run(ctx context.Context, args []string) error {
 		err = buy(ctx, dealer, box, partner, command == "follow")
 	}
 	if err == nil && box.refusals > 0 {
-		return fmt.Errorf("refused events: %d; they stay in %s, and a run with the same values sends them again", box.refusals, folder)
+		return fmt.Errorf("refused events: %d", box.refusals)
 	}
 	return err
 }

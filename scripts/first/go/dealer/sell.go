@@ -8,6 +8,7 @@ import (
 
 	"github.com/custodyledger/custodyledger/ledger"
 	"github.com/custodyledger/custodyledger/node/client"
+	custodyv1 "github.com/custodyledger/custodyledger/proto/custody/v1"
 )
 
 // sell registers and offers each stone of a list, whose lines have a stock number, a comma and a weight in carats.
@@ -37,15 +38,16 @@ func sellStone(ctx context.Context, dealer *client.Dealer, box *outbox, buyer le
 	if err != nil {
 		return fmt.Errorf("stone %q: %w", number, err)
 	}
+	goods.Acquisition = custodyv1.Acquisition_ACQUISITION_BOUGHT_FROM_NON_MEMBER // how the stone came to you
 	// A step's name has all of its values. With another weight or buyer it is a new step, which the ledger judges.
-	stone, err := box.record(ctx, fmt.Sprintf("register-%s-%sct", number, carats), func() (ledger.SignedEvent, error) {
-		return dealer.Register(goods)
+	stone, err := box.record(ctx, fmt.Sprintf("register-%s-%sct", number, carats), func(author *client.Author) (ledger.SignedEvent, error) {
+		return author.Register(goods)
 	})
 	if err != nil {
 		return err
 	}
-	_, err = box.record(ctx, fmt.Sprintf("offer-%s-to-%s", number, buyer), func() (ledger.SignedEvent, error) {
-		return dealer.Offer(client.RegisteredRef(stone), client.Sale(buyer))
+	_, err = box.record(ctx, fmt.Sprintf("offer-%s-to-%s", number, buyer), func(author *client.Author) (ledger.SignedEvent, error) {
+		return author.Offer(client.RegisteredRef(stone.Event), client.Sale(buyer))
 	})
 	return err
 }
