@@ -25,7 +25,7 @@ const (
 
 type GetSummariesRequest struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
-	Version uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"` // of the algorithm: 1 or 2
+	Version uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"` // of the algorithm: 1 to 4
 	Items   [][]byte               `protobuf:"bytes,2,rep,name=items,proto3" json:"items,omitempty"`      // 1 to 1,000
 	Link    string                 `protobuf:"bytes,3,opt,name=link,proto3" json:"link,omitempty"`        // in place of items: the token of a share link
 	// Absent, or for each item the entry of an offer of a part, or 0. While an offer by or to the caller is open,

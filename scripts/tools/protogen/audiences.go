@@ -5,6 +5,8 @@ type audience struct {
 	title    string
 	intro    string   // Markdown
 	services []string // full names, in the order of the page
+	// isInternal leaves the services out of the page, with the types that only they use.
+	isInternal bool
 }
 
 // audiences orders the services on the reference page. Every service must be in this list.
@@ -33,18 +35,11 @@ var audiences = []audience{
 		},
 	},
 	{
-		title: "Services only for read-only followers",
-		intro: "A read-only follower calls these services on a node's client port. The node refuses all other callers.",
+		isInternal: true, // only nodes and their read-only followers call them
 		services: []string{
 			"custody.v1.FollowerService",
 			"custody.v1.SummaryFollowerService",
 			"custody.v1.AdvisoryFollowerService",
-		},
-	},
-	{
-		title: "Services only between nodes",
-		intro: "These services are on a node's peer port, which admits only the nodes of the same ledger.",
-		services: []string{
 			"custody.v1.PeerService",
 			"custody.v1.PeerGovernanceService",
 			"custody.v1.SummaryPeerService",
@@ -58,7 +53,7 @@ const mainPackage = "custody.v1"
 
 // preface follows the page's title. Its links are relative to docs/reference.
 const preface = "This page is generated from the `.proto` files in `proto/`. To change the page, edit their comments and run `make generate`.\n" + `
-[Write a gRPC client](../developer/clients.md) explains how to connect and log in, and has example programs.
+[A client in any language](../developer/protocol.md) has a dealer's calls in the order of use. The services between nodes are left out here.
 Where a comment names SPEC.md, it means the [specification](../../ledger/SPEC.md).
 
 - Names without a prefix are in the package ` + "`custody.v1`. The path of a method is like `/custody.v1.LedgerService/Append`." + `

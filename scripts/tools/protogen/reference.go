@@ -38,6 +38,8 @@ func reference(req *pluginpb.CodeGeneratorRequest, audiences []audience) ([]byte
 	if err := checkAudiences(audiences, services); err != nil {
 		return nil, err
 	}
+	p.hidden = internalTypes(files, audiences, services)
+	audiences = slices.DeleteFunc(slices.Clone(audiences), func(a audience) bool { return a.isInternal })
 
 	// The types follow in the order of the services that use them, so that those of dealers come first.
 	var ordered []protoreflect.FileDescriptor
@@ -49,6 +51,9 @@ func reference(req *pluginpb.CodeGeneratorRequest, audiences []audience) ([]byte
 	for _, file := range files {
 		ordered = p.withImports(ordered, file)
 	}
+	ordered = slices.DeleteFunc(ordered, func(file protoreflect.FileDescriptor) bool {
+		return !slices.ContainsFunc(topTypes(file), func(d protoreflect.Descriptor) bool { return !p.hidden[d] })
+	})
 
 	p.heading(1, "gRPC services")
 	p.add(preface)
@@ -90,6 +95,7 @@ func checkAudiences(audiences []audience, services map[string]protoreflect.Servi
 // page collects the reference, one Markdown block after the other.
 type page struct {
 	paths    []string // of the files that the page describes
+	hidden   map[protoreflect.Descriptor]bool
 	blocks   []string
 	anchors  map[string]bool // of the headings so far
 	problems []error
@@ -164,12 +170,15 @@ func (p *page) payload(message protoreflect.MessageDescriptor, isStream bool) st
 // types describes the messages and enums of a file, or those that are nested in a message.
 func (p *page) types(messages protoreflect.MessageDescriptors, enums protoreflect.EnumDescriptors) {
 	for message := range each(messages) {
-		if !message.IsMapEntry() {
+		if !message.IsMapEntry() && !p.hidden[message] {
 			p.message(message)
 			p.types(message.Messages(), message.Enums())
 		}
 	}
 	for enum := range each(enums) {
+		if p.hidden[enum] {
+			continue
+		}
 		p.introduce(enum)
 		var rows [][]string
 		for value := range each(enum.Values()) {

@@ -123,6 +123,19 @@ func TestReferenceShowsEverythingInOrder(t *testing.T) {
 	}
 }
 
+func TestReferenceLeavesOutWhatIsInternal(t *testing.T) {
+	source := strings.Replace(shopProto, "Count(Empty)", "Count(Shelf)", 1) + "message Shelf { Kind kind = 1; }"
+	page, err := referenceOf(t, source, []audience{shopAudiences[0], {isInternal: true, services: shopAudiences[1].services}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]bool{"Backroom": false, "Shelf": false, "### Empty": true, "### Kind": true} {
+		if strings.Contains(page, name) != want {
+			t.Errorf("the page has %s: %t", name, !want)
+		}
+	}
+}
+
 func TestReferenceRefuses(t *testing.T) {
 	withStranger := append(slices.Clone(shopAudiences), audience{title: "Others", services: []string{"custody.v1.Gone"}})
 	for _, tt := range []struct {
