@@ -160,7 +160,7 @@ func (h *history) differences(got saying, in aspect) (faults []string) {
 	differ(ofCountries|ofMoreCountries, "countries", !includes(got.countries, want.countries), got.countries, want.countries)
 	differ(ofCountries, "countries", !includes(mentioned, got.countries), got.countries, mentioned)
 
-	isOfBook := func(concern string) bool { return concern == countryListed }
+	isOfBook := func(concern string) bool { return concern == countryListed || concern == screeningFlagged }
 	warnings := slices.DeleteFunc(got.warnings, isOfBook)
 	differ(ofWarnings, "warnings", !includes(warnings, want.warnings) || !includes(want.warnings, warnings), warnings, want.warnings)
 	differ(ofMark, "mark", got.isMarked != want.isMarked, got.isMarked, want.isMarked)

@@ -10,9 +10,10 @@ import (
 )
 
 const (
-	listedSupplier = "Example Blocked Traders"
-	listedProducer = "Sample Forbidden Quarry"
-	countryListed  = "warning country-listed"
+	listedSupplier   = "Example Blocked Traders"
+	listedProducer   = "Sample Forbidden Quarry"
+	screeningFlagged = "warning screening-flagged"
+	countryListed    = "warning country-listed"
 )
 
 type (
@@ -123,8 +124,8 @@ var rows = []*row{
 		impossible: noPast, is: steps{parcel}, early: steps{sortedFromRussian}},
 
 	{news: "listed supplier", want: "warning supplier-listed", private: true, inBook: true, early: steps{boughtFrom(listedSupplier)}},
-	{news: "listed producer", want: "warning screening-flagged", private: true, is: steps{fromListedProducer}},
-	{news: "bar of a listed maker", want: "warning screening-flagged", private: true, is: steps{barOfListedMaker}, impossible: onlyBars},
+	{news: "listed producer", want: screeningFlagged, private: true, is: steps{fromListedProducer}},
+	{news: "bar of a listed maker", want: screeningFlagged, private: true, is: steps{barOfListedMaker}, impossible: onlyBars},
 	{news: "supplier says laboratory-grown", want: "warning answer-unrecorded", ownWord: true, inBook: true, unknown: true,
 		is: steps{unknownOrigin}, early: steps{boughtFrom(""), answer("--source=laboratory-grown")}},
 	{news: "supplier says Russia", want: "warning answer-unrecorded", ownWord: true, inBook: true, against: "russia-once-stated",

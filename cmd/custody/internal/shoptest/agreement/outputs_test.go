@@ -326,7 +326,7 @@ func checkScreening(t *testing.T, b *company, all []*goods, choice string, d dut
 		verdicts[item.Item] = strings.ToLower(item.Verdict)
 	}
 	// A screening gives its own result as the verdict, and not as a concern.
-	isResult := func(g *goods) bool { return d&private != 0 && g.want == "warning screening-flagged" }
+	isResult := func(g *goods) bool { return d&private != 0 && g.want == screeningFlagged }
 	for _, g := range all {
 		verdict := verdicts[g.item.String()]
 		if verdict == "clear" && (g.blocked || g.lateNews && isDiamond(g) || strings.HasPrefix(g.want, "stop")) || isResult(g) && verdict != "flagged" {

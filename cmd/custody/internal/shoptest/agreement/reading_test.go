@@ -238,6 +238,9 @@ func (g *goods) fault(r reading, d duty) string {
 	allowed := slices.Concat(want, split(g.may))
 	if d&private != 0 || g.seller == g.vendor { // only businesses read of the vendor's goods
 		allowed = append(allowed, g.flag)
+		if strings.Contains(g.against, "russia") { // the rules of the business's country may flag the goods
+			allowed = append(allowed, screeningFlagged)
+		}
 	}
 	if d&unchecked != 0 && slices.Contains(r.concerns, notChecked) {
 		if allowed = append(allowed, notChecked, g.vague); !g.refused {
