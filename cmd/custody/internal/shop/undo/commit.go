@@ -26,7 +26,7 @@ const groupRefsMax = 250
 func (s *Service) Commit(ctx context.Context, r *Reversal, neverLeft bool) error {
 	isFinished := false
 	defer func() {
-		if isFinished { // a repeat could mean the action before this one
+		if isFinished && r.Count(Undone) > 0 { // a repeat could mean the action before this one
 			finality.Of(ctx).NoteRecorded()
 		} else {
 			finality.Of(ctx).NoteResumable()
