@@ -158,15 +158,15 @@ func TestViewsDescribeGoodsForAReport(t *testing.T) {
 	const described = "SELECT item, printf('%s %s|%s|%s|%s|%s', weight, unit, report_numbers, holder_country, "
 	for sql, want := range map[string][]string{
 		described + "certainty, recorded_origin) AS value FROM goods_by_country WHERE country = 'RU' AND stated_as = 'origin'": {
-			"answered 3.0 ct||BE|possible|diamond unknown 3.0 ct",
+			"answered 3.0 ct||BE|reported|diamond unknown 3.0 ct",
 			"brooch 3.0 g||BE|in part|diamond RU 1.0 ct; unlisted parts unknown",
 			"either 2.0 ct|EXAMPLELAB 222|BE|possible|diamond BW or RU 2.0 ct",
 			"parcel 9.0 ct||BE|in part|diamond RU 4.0 ct; diamond unknown 5.0 ct",
 			"ring 0.2 g||JP|certain|diamond RU 1.0 ct",
 			"stone 1.0 ct|EXAMPLELAB 111|JP|certain|diamond RU 1.0 ct",
 		},
-		described + "material, kind) AS value FROM unknown_origins": {
-			"answered 3.0 ct||BE|diamond|unknown", "brooch  ||BE||unknown", "parcel 5.0 ct||BE|diamond|unknown",
+		described + "material, kind || reported_countries) AS value FROM unknown_origins": {
+			"answered 3.0 ct||BE|diamond|unknownRU", "brooch  ||BE||unknown", "parcel 5.0 ct||BE|diamond|unknown",
 		},
 	} {
 		var got []string

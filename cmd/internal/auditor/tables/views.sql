@@ -72,12 +72,20 @@ CREATE VIEW reach AS
 -- certainty is empty for a place. For an origin, it says how today's record of the goods names the country:
 --   certain: as the only country of all of the goods
 --   in part: as the only country of a part of the goods, such as one stone of a ring
---   possible: as one of several countries, or not at all, if only a document or an earlier record names the country
+--   reported: not so, but a standing document on the goods or on a part, such as a supplier's answer, names only this country
+--   possible: as one of several countries, or not at all, if only another document or an earlier record names the country
 -- recorded_origin is that record, such as 'diamond BW or RU 1.01 ct; gold recycled 3.0 g'.
 CREATE VIEW goods_by_country AS
+  WITH reported(item, country) AS MATERIALIZED (
+    SELECT item, countries FROM standing_documents UNION SELECT part, countries FROM standing_documents
+  )
   SELECT value AS country, topic AS stated_as, described_goods.*,
     iif(topic = 'place', '', (
-      SELECT CASE WHEN min(countries = value) THEN 'certain' WHEN max(countries = value) THEN 'in part' ELSE 'possible' END
+      SELECT CASE
+        WHEN min(countries = value) THEN 'certain'
+        WHEN max(countries = value) THEN 'in part'
+        WHEN (reach.item, value) IN reported THEN 'reported'
+        ELSE 'possible' END
       FROM origins WHERE entry = last_entry AND origins.item = reach.item
     )) AS certainty,
     (
@@ -90,10 +98,16 @@ CREATE VIEW goods_by_country AS
 
 -- Which goods may come from anywhere? Each row is a part whose record names no country, and has the weight of that part.
 -- Its kind may be known, such as recycled. A set item has its own rows, so the weights can be added up.
+-- reported_countries has what standing documents on that part say, such as a supplier's answer.
 CREATE VIEW unknown_origins AS
+  WITH reported(item, line, reported_countries) AS MATERIALIZED (
+    SELECT iif(part = '', item, part), line, group_concat(DISTINCT countries) FROM standing_documents WHERE countries != '' GROUP BY 1, 2
+  )
   SELECT g.item, set_in, holder, owner, last_member, holder_country, report_numbers,
-    line, origins.material, metal, kind, origins.micrograms, origins.weight, origins.unit
+    origins.line, origins.material, metal, kind, origins.micrograms, origins.weight, origins.unit,
+    coalesce(reported_countries, '') AS reported_countries
   FROM described_goods g JOIN origins ON entry = last_entry AND origins.item = g.item
+    LEFT JOIN reported ON reported.item = g.item AND reported.line = origins.line
   WHERE part = '' AND countries = '';
 
 -- Whom does a recall concern? A recall that was lifted has no rows.
