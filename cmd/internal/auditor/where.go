@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/custodyledger/custodyledger/cmd/internal/nodeprogram"
@@ -45,6 +47,9 @@ func (w Where) Open(ctx context.Context, access Access, id ledger.LedgerID) (sou
 		sources, closers = append(sources, source), append(closers, source)
 	}
 	for _, folder := range w.Dirs {
+		if _, err := os.Stat(filepath.Join(folder, "backup.json")); err == nil { // it would look like a damaged export
+			return nil, closeAll, fmt.Errorf("--dir: %s is a node's backup, and no export; name it with --data", folder)
+		}
 		source, err := audit.OpenTiles(folder)
 		if err != nil {
 			return nil, closeAll, fmt.Errorf("--dir: %w", err)

@@ -25,7 +25,11 @@ func OpenData(ctx context.Context, dir string) (*store.Store, error) {
 	}
 	ledgerDir := filepath.Join(dir, datadir.LedgerFolder)
 	if info, err := os.Stat(ledgerDir); err != nil || !info.IsDir() {
-		return store.Open(dir, store.Options{ReadOnly: true})
+		s, err := store.Open(dir, store.Options{ReadOnly: true})
+		if errors.Is(err, store.ErrNotFounded) {
+			err = fmt.Errorf("%w; name a node's data folder, or the folder of a single backup", err)
+		}
+		return s, err
 	}
 	s, err := store.Open(ledgerDir, store.Options{ReadOnly: true})
 	if err != nil || nodefile.Exists(filepath.Join(dir, datadir.ServerFile)) || nodefile.Exists(filepath.Join(dir, datadir.RaftFolder)) {
