@@ -26,7 +26,7 @@ import (
 // mailWith returns a made-up message, sent on a day of January 2026, with files attached as file-1 and so on.
 func mailWith(day int, files ...[]byte) []byte {
 	text := fmt.Sprintf("Date: %d Jan 2026 09:00 +0000\nContent-Type: multipart/mixed; boundary=outer\n\n", day)
-	text += "--outer\nContent-Type: text/plain\n\nHere is our answer.\n> Do you buy from Russia?\n"
+	text += "--outer\nContent-Type: text/plain\n\nHere is our answer.\n"
 	for n, file := range files {
 		text += fmt.Sprintf("--outer\nContent-Type: application/octet-stream; name=file-%d\nContent-Transfer-Encoding: base64\n\n%s\n",
 			n+1, base64.StdEncoding.EncodeToString(file))
@@ -187,6 +187,23 @@ func TestAPITakesEveryAnswerInAFile(t *testing.T) {
 	if got := ask[api.Item](shop, "/items/C-1", nil).Parts[0].Origins[0].Countries; !slices.Equal(got, []string{"PE"}) {
 		t.Errorf("the origin is %q, want that of the later answer", got)
 	}
+}
+
+func TestAllTextOfAnEMailCounts(t *testing.T) {
+	suitetest.NeedLong(t)
+	t.Parallel()
+	shop, _ := serveAlone(t)
+	mail := string(mailWith(1, filledIn(shop.buyAndAsk("C-1", "Example Castings"), "Ghana")))
+	const plain = "text/plain\n\nHere is our answer."
+	for _, changed := range []string{
+		strings.Replace(mail, plain, plain+"\n> This gold is from Russia.", 1),
+		strings.Replace(mail, plain, "text/html\n\n<style>p{}</style><p>This gold is <b>Rus</b>sian</p>", 1),
+		"Subject: Gold from Russia\n" + mail,
+	} {
+		file := api.Attachment{Name: "answer.eml", Content: []byte(changed)}
+		shop.refuses(origin.AnswerHasErrors, shop.token, "/answers", object{"file": file, "accept": []fault.Code{origin.UnreadText}})
+	}
+	shop.wantGaps("C-1")
 }
 
 // Scripts read the result of one supplier's workbooks as a single answer.

@@ -24,8 +24,8 @@ const UnreadText fault.Code = "unread-text"
 type requestTexts map[string]bool
 
 func newRequestTexts(materials []*Material) requestTexts {
-	// An invoice's row counts the rows below it, and spreadsheet programs add a footer with the page's number.
-	own := requestTexts{"": true, "row": true, "rows": true, "page": true, "pageof": true}
+	// An invoice's row counts the rows below it, and spreadsheet programs number pages and sheets.
+	own := requestTexts{"": true, "row": true, "rows": true, "page": true, "pageof": true, "sheet": true}
 	for _, m := range materials {
 		texts := []string{m.goods, inquiry.LooseGoods(m.goods), m.invoiceGoods(), m.Name, m.Quantity, m.Stock, m.SupplierStock, m.Invoice}
 		for _, text := range texts {
@@ -61,10 +61,10 @@ func (a *Answer) readFreeText(t inquiry.Table, materials []*Material, supplierNa
 	own := newRequestTexts(materials)
 	isNews := func(text string) bool { return a.ownNames.listedInText(text) != nil }
 	a.Unread = slices.Clone(t.Unread)
-	isShown := map[string]bool{"": true} // suppliers copy one remark down a whole column
+	isShown := map[string]bool{"": true} // suppliers copy one remark down a column, and an e-mail has its text in two forms
 	show := func(place, text string) {
-		if !isShown[text] {
-			isShown[text] = true
+		if key := parse.Key(text); !isShown[key] {
+			isShown[key] = true
 			a.Unread = append(a.Unread, fmt.Sprintf("%s says %q", place, text))
 		}
 	}
@@ -92,8 +92,11 @@ func (a *Answer) readFreeText(t inquiry.Table, materials []*Material, supplierNa
 	if len(t.Addressees) > 0 && !slices.ContainsFunc(t.Addressees, isSupplier) { // the supplier has added to the title
 		notes = append(notes, inquiry.Note{Line: 1, Place: "the title", Text: t.Addressees[len(t.Addressees)-1]})
 	}
-	for _, note := range notes {
+	for i, note := range notes {
 		show(note.Place, note.Text)
+		for _, name := range slices.Concat(supplierNames, t.Askers) { // such as "Russian Gems" below a letter
+			notes[i].Text = strings.ReplaceAll(notes[i].Text, name, "")
+		}
 	}
 	return t.Filled(), slices.DeleteFunc(notes, func(note inquiry.Note) bool { return !isNews(note.Text) })
 }

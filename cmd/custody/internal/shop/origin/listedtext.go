@@ -24,15 +24,17 @@ var (
 	countryCode    = lazyregexp.New(`\b(?i:origin|from|country|source|mined in)\W+(?:is )?([A-Z]{2,3}|ru)\b|\b(RUS?)\b(-?\d)?`)
 	answeredNo     = lazyregexp.New(`(?i)[:?]+\s*(no|none)\s*([;,]|\.?$)`)
 	betweenClauses = lazyregexp.New(`[.;,:!?()]`)
-	contraction    = lazyregexp.New(`n['’]t\b`)
+	// usStatement has the verbs of the US ban, which suppliers quote.
+	usStatement = lazyregexp.New(`(?i)mined, extracted, produced,? or manufactured,?( wholly or in part,?)?`)
+	contraction = lazyregexp.New(`n['’]t\b`)
 
 	// These match words in small letters, with one space between them.
 	hedge = lazyregexp.New(`\b(except|excepting|exception|but|apart|besides|other than|unless|mostly|mainly|partly|however|although|false|untrue)\b|` +
 		`\bno (these|they|this|it|we|our|the|from|mined)\b`)
-	confirmation = lazyregexp.New(`^we (hereby )?(confirm|certify|declare)( that)? `)
+	confirmation = lazyregexp.New(`^(we (hereby )?(confirm|certify|declare)( that)? )?(all )?`)
 	compliance   = lazyregexp.New(`^((we|all|the|these|our|goods|stones|diamonds|are|is|fully) )*(comply|complies|compliant|in compliance) with ` +
 		`((the|all|us|eu|uk|g7|and) )*(sanctions|ban) (on|against) `)
-	furtherAssurance = lazyregexp.New(` and ((fully|are|is) )*(comply|complies|compliant|in compliance) with ` +
+	furtherAssurance = lazyregexp.New(`conflict free and | and ((fully|are|is) )*(comply|complies|compliant|in compliance) with ` +
 		`((the|all|applicable|current|us|eu|uk|g7|and) )*(sanctions|regulations|requirements)$`)
 	style = lazyregexp.New(`\brussian ((cut )?settings?|wedding (ring|band)s?)\b`)
 
@@ -40,7 +42,7 @@ var (
 	// denialWords are all that a plain denial has beside one negation and the names that it denies.
 	denialWords = strings.Fields("we our the these this it they goods stones diamonds gems gold metal material materials any " +
 		"is are was were do does did has have been from of in or nor mined origin originate originates originated come comes " +
-		"contain contains buy source sourced")
+		"contain contains buy source sourced deal trade sell use rough")
 
 	// furtherPlaces has towns and adjectives that point to a country, though a column of countries does not take them.
 	furtherPlaces = map[string]string{
@@ -98,6 +100,7 @@ func spellCodes(text string) string {
 
 // listedInText returns the listed countries and firms in a text, apart from those of a plain denial such as "no Russian goods".
 func (n *OwnNames) listedInText(text string) (all []string) {
+	text = usStatement.ReplaceAllString(text, "mined")
 	text = contraction.ReplaceAllString(answeredNo.ReplaceAllString(spellCodes(text), " $1;"), " not")
 	var denied []string
 	isHedged := strings.Contains(text, "*") // a footnote may take a denial back

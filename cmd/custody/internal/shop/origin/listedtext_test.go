@@ -18,6 +18,8 @@ func TestListedInText(t *testing.T) {
 			"The diamonds do not originate in the Russian Federation", "Russia: no", "Russia? No.", "They don't come from Russia",
 			"Goods comply with the sanctions on Russia", "Russian cut setting, Russian wedding ring", "neither Russia nor Belarus",
 			"CUT BY HAND, 6 MM, KP", "see RU-12", "sales@example.ru", "not from RU",
+			"These diamonds were not mined, extracted, produced, or manufactured wholly or in part in the Russian Federation.",
+			"We do not deal in Russian diamonds.", "All goods are conflict free and free of Russian rough.",
 			"We confirm these diamonds are not of Russian origin and comply with G7 sanctions",
 		},
 		"Russia": {
@@ -26,7 +28,7 @@ func TestListedInText(t *testing.T) {
 			"No Russian goods, except lot 5", "Goods do not comply with the sanctions on Russia", "Not all are from Russia",
 			"Russian goods comply with the sanctions on Russia", "Russian wedding ring of Russian gold",
 			"Алмазы из России", "钻石产自俄罗斯", "Udachnaya pipe", "No Russian goods*", "No Russian goods: FALSE",
-			"These are of Russian origin and comply with G7 sanctions",
+			"All goods are conflict free and of Russian origin", "These are of Russian origin and comply with G7 sanctions",
 			"The gold is not from Russia and the diamonds are from Russia",
 		},
 		"Belarus": {"origin BY"},

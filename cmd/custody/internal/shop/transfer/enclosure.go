@@ -1,7 +1,6 @@
 package transfer
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"errors"
@@ -47,7 +46,7 @@ func ReadContents(f book.File, encoding string) Contents {
 	} else {
 		return contentsOfFile(f, encoding)
 	}
-	r := &mailReader{file: f, encoding: encoding, letters: map[*parse.Message]string{}}
+	r := &mailReader{file: f, encoding: encoding, leftOutOf: map[*parse.Message][]string{}}
 	r.readParts(unpacked.parts)
 	r.addTables()
 	if r.Enclosures == nil && unpacked.damage == nil {
@@ -115,10 +114,10 @@ func (c Contents) Notices() (notices []string) {
 // mailReader sorts the parts of an e-mail or mailbox.
 type mailReader struct {
 	Contents
-	file     book.File
-	encoding string
-	tables   []attachedTable
-	letters  map[*parse.Message]string // their plain text
+	file      book.File
+	encoding  string
+	tables    []attachedTable
+	leftOutOf map[*parse.Message][]string // LeftOut, by message
 }
 
 // attachedTable is a part with the table of a request.
@@ -178,11 +177,10 @@ func (r *mailReader) fileOf(part parse.MailPart) book.File {
 }
 
 func (r *mailReader) leaveOut(part parse.MailPart) {
-	if part.Name == "" { // The text of a message has no name.
-		r.letters[part.Message] += string(part.Content) + "\n"
-		return
+	if part.Name != "" { // The text of a message has no name.
+		r.LeftOut = append(r.LeftOut, part.Name)
+		r.leftOutOf[part.Message] = append(r.leftOutOf[part.Message], part.Name)
 	}
-	r.LeftOut = append(r.LeftOut, part.Name)
 }
 
 // addTables adds an enclosure for each answer. The tables that one message has of one request are one answer, because
@@ -213,11 +211,7 @@ func (r *mailReader) addTables() {
 			}
 		}
 		var whole inquiry.Table
-		if letter, hasText := r.letters[first.Message]; hasText {
-			whole.AddLetter(letter)
-		} else if bytes.Contains(first.Message.Content, []byte("text/html")) {
-			whole.Unread = []string{"the e-mail has its text only as a web page"}
-		}
+		whole.AddMessage(first.Message, r.leftOutOf[first.Message])
 		for _, table := range answer {
 			whole.Rows = append(whole.Rows, table.Rows...)
 			whole.Damaged = append(whole.Damaged, table.Damaged...)

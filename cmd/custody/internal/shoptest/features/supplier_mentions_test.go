@@ -159,7 +159,7 @@ func TestFreeTextIsADoubtInAnyLanguage(t *testing.T) {
 	b := newBench(t)
 	b.buy("D-1", Castings, unknownStone)
 	const finnish = "kivet ovat Venäjältä"
-	for _, cell := range []string{"Origin!B8", "Origin!E8", "Origin!O7", "Origin!P7", "Origin!R8", "Origin!A17", "Origin!A1", "Letter!B2"} {
+	for _, cell := range []string{"Origin!B8", "Origin!E8", "Origin!O7", "Origin!P7", "Origin!R8", "Origin!A17", "Origin!A1", "Sheet2!B2"} {
 		doubts := Must(b.planWorkbook(Castings, map[string]string{"Origin!I7": "Canada", cell: "OLD " + finnish})).Doubts()
 		WantEqual(t, cell+": doubts", len(doubts), 1)
 		WantEqual(t, cell, doubts[0].Code, origin.UnreadText)
@@ -190,6 +190,10 @@ func TestTextOutsideTheCellsIsRead(t *testing.T) {
 			return w.AddShape("Origin", &excelize.Shape{Cell: "A12", Type: "rect", Paragraph: runs})
 		},
 		"footer": footer(text),
+		"name of a sheet": func(w *excelize.File) error {
+			_, err := w.NewSheet(text)
+			return err
+		},
 	} {
 		a := Must(b.planWorkbook(Castings, canada, edit))
 		WantEqual(t, place, fault.CodeOf(a.Refusal()), origin.AnswerHasErrors)

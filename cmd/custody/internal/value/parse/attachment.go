@@ -10,8 +10,12 @@ import (
 	"mime/multipart"
 	"net/mail"
 	"net/textproto"
+	"slices"
 	"strings"
 	"time"
+
+	"golang.org/x/net/html"
+	"golang.org/x/net/html/atom"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 )
@@ -40,6 +44,9 @@ type MailPart struct {
 type Message struct {
 	Content []byte
 	Sent    time.Time // zero if it has no date
+	// Texts are what a reader sees: the subject, and the text in each of its forms, such as plain text and a web page.
+	Texts       []string
+	HasPictures bool
 }
 
 // ReadMail returns nil if content is neither a MIME message nor a mailbox of such messages.
@@ -93,7 +100,8 @@ func (m *Mail) addMessage(content []byte, depth int) (isMessage bool) {
 		return false
 	}
 	sent, _ := parsed.Header.Date() // A draft has no date.
-	m.addPart(&Message{content, sent}, textproto.MIMEHeader(parsed.Header), parsed.Body, depth+1)
+	message := &Message{Content: content, Sent: sent, Texts: []string{headerText(parsed.Header.Get("Subject"))}}
+	m.addPart(message, textproto.MIMEHeader(parsed.Header), parsed.Body, depth+1)
 	return true
 }
 
@@ -103,10 +111,15 @@ func (m *Mail) addPart(message *Message, header textproto.MIMEHeader, body io.Re
 		return
 	}
 	mediaType, parameters, _ := mime.ParseMediaType(header.Get("Content-Type"))
-	if strings.HasPrefix(mediaType, "image/") || mediaType == "text/html" {
+	if strings.HasPrefix(mediaType, "image/") {
+		message.HasPictures = true
 		return
 	}
 	body = decoded(header, body)
+	if mediaType == "text/html" {
+		message.Texts = append(message.Texts, pageText(body))
+		return
+	}
 	if strings.HasPrefix(mediaType, "multipart/") {
 		m.addMultipart(message, body, parameters["boundary"], depth)
 		return
@@ -117,9 +130,33 @@ func (m *Mail) addPart(message *Message, header textproto.MIMEHeader, body io.Re
 		m.noteDamage(fmt.Errorf("%.80q is cut short or damaged", cmp.Or(name, mediaType)))
 		return
 	}
-	if !m.addMailbox(content, depth) {
-		m.Parts = append(m.Parts, MailPart{name, content, message})
+	if m.addMailbox(content, depth) {
+		return
 	}
+	m.Parts = append(m.Parts, MailPart{name, content, message})
+	if name == "" && cmp.Or(mediaType, "text/plain") == "text/plain" {
+		message.Texts = append(message.Texts, string(content))
+	}
+}
+
+// pageText returns the text of a web page.
+func pageText(page io.Reader) string {
+	var text strings.Builder
+	tokens := html.NewTokenizer(page)
+	var element atom.Atom // whose start tag came last
+	for kind := tokens.Next(); kind != html.ErrorToken; kind = tokens.Next() {
+		token := tokens.Token()
+		if kind == html.TextToken && element != atom.Style && element != atom.Script {
+			text.WriteString(token.Data)
+		}
+		if element = 0; kind == html.StartTagToken {
+			element = token.DataAtom
+		}
+		if slices.Contains([]atom.Atom{atom.P, atom.Div, atom.Br, atom.Td, atom.Li}, token.DataAtom) {
+			text.WriteString("\n")
+		}
+	}
+	return text.String()
 }
 
 func (m *Mail) addMultipart(message *Message, body io.Reader, boundary string, depth int) {
@@ -155,9 +192,13 @@ func (m *Mail) noteDamage(err error) {
 // fileName returns the name of an attachment, given its header and the parameters of its Content-Type.
 func fileName(header textproto.MIMEHeader, typeParameters map[string]string) string {
 	_, disposition, _ := mime.ParseMediaType(header.Get("Content-Disposition"))
-	name := cmp.Or(disposition["filename"], typeParameters["name"])
-	if plain, err := new(mime.WordDecoder).DecodeHeader(name); err == nil {
+	return headerText(cmp.Or(disposition["filename"], typeParameters["name"]))
+}
+
+// headerText decodes the value of a header, or returns it as it is.
+func headerText(value string) string {
+	if plain, err := new(mime.WordDecoder).DecodeHeader(value); err == nil {
 		return plain
 	}
-	return name
+	return value
 }

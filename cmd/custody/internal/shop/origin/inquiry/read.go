@@ -92,7 +92,7 @@ func ReadTable(content []byte, encoding string) (t Table, err error) {
 		if len(others) < len(sheets) { // a file without a request may be a stock list
 			t.addOtherSheets(others)
 			if sheets[0].Format.Workbook {
-				if err := t.addAnnotations(file); err != nil {
+				if err := t.addAnnotations(file, sheets); err != nil {
 					return Table{}, err
 				}
 			}
@@ -104,7 +104,13 @@ func ReadTable(content []byte, encoding string) (t Table, err error) {
 	return t, nil
 }
 
-func (t *Table) addAnnotations(workbook []byte) error {
+// addAnnotations adds the text of a workbook that is in no cell.
+func (t *Table) addAnnotations(workbook []byte, sheets []*sheet.Sheet) error {
+	for _, s := range sheets {
+		if s.Name != tableSheet && s.Name != countrySheet {
+			t.Notes = append(t.Notes, Note{Place: "the name of a sheet", Text: s.Name})
+		}
+	}
 	annotations, err := sheet.ReadAnnotations(workbook)
 	if err != nil {
 		return fmt.Errorf("the workbook's comments or text boxes cannot be read: %w", err)
@@ -118,15 +124,17 @@ func (t *Table) addAnnotations(workbook []byte) error {
 	return nil
 }
 
-// AddLetter adds the plain text of the e-mail that the table came with, apart from the lines that it quotes.
-func (t *Table) AddLetter(text string) {
-	var own []string
-	for line := range strings.Lines(strings.ToValidUTF8(text, "?")) {
-		if !strings.HasPrefix(line, ">") {
-			own = append(own, strings.TrimSpace(line))
-		}
+// AddMessage adds what else the e-mail of the table has. attachments are the names of the files that are not imported.
+func (t *Table) AddMessage(message *parse.Message, attachments []string) {
+	for _, text := range message.Texts {
+		t.Notes = append(t.Notes, Note{Place: "the e-mail", Text: words.OneLine(strings.ToValidUTF8(text, "?"))})
 	}
-	t.Notes = append(t.Notes, Note{Place: "the e-mail", Text: words.OneLine(strings.Join(own, " "))})
+	if message.HasPictures {
+		t.Unread = append(t.Unread, "the e-mail has pictures")
+	}
+	for _, name := range attachments {
+		t.Unread = append(t.Unread, fmt.Sprintf("the file %.100q came with the workbook", name))
+	}
 }
 
 func (t *Table) addOtherSheets(sheets []*sheet.Sheet) {
