@@ -121,7 +121,11 @@ func (r ordersResult) Text(w io.Writer) {
 		fmt.Fprintln(w, "For you to check:")
 		write(lines)
 	}
-	for _, q := range r.Questions {
+	for n, q := range r.Questions {
+		if q.Code == till.AskColumn && r.Questions[n-1].Code == till.AskColumn { // AskColumns comes first
+			fmt.Fprintln(w, q.Text, "The answers are as above, with this header.")
+			continue
+		}
 		fmt.Fprintln(w, q)
 		for _, c := range q.Choices {
 			fmt.Fprintf(w, "  %s: --answer %s\n", c.Label, words.Quote(string(c.Answer)))

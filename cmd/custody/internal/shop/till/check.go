@@ -12,6 +12,28 @@ func (st *skuState) stillSold(l *OrderLine) ([]*orderSale, uint32) {
 	return piecesOf(st.sales, func(s *orderSale) bool { return l.owns(s.booking) && s.day == l.Day && !s.planned && s.back == "" })
 }
 
+// markLoweredBills marks the lines of each receipt that has a negative quantity of an unknown SKU, such as a trade-in.
+func (m *orderMatcher) markLoweredBills(lines []*OrderLine) error {
+	for _, credit := range lines {
+		if credit.from.Kind != orderfile.Return || credit.loweredBy != 0 {
+			continue
+		}
+		st, err := m.state(credit.SKU)
+		if err != nil {
+			return err
+		}
+		if st.known {
+			continue
+		}
+		for _, l := range m.lines[orderKey(credit.Order)] {
+			if l.Day == credit.Day && !l.from.Receipt.OtherTill(credit.from.Receipt) {
+				l.loweredBy = credit.Row
+			}
+		}
+	}
+	return nil
+}
+
 // checkLeftOut reports the earlier sale of a line that is not imported.
 func (m *orderMatcher) checkLeftOut(l *OrderLine) error {
 	if l.SKU == "" || l.Order == "" || len(m.records[l.SKU])+len(m.soldAs[l.SKU]) == 0 {

@@ -357,7 +357,11 @@ func (m *orderMatcher) match(ctx context.Context, l *OrderLine) error {
 		return m.checkLeftOut(l)
 	case orderfile.Unclear:
 		l.set(OrderUnclear, "%s", l.from.Reason)
-		return m.checkLeftOut(l)
+		err := m.checkLeftOut(l)
+		if l.Outcome == OrderUnclear && l.from.Flag != "" {
+			l.waitsFor = []*Question{flagQuestion(l.from.Flag)}
+		}
+		return err
 	}
 	st, err := m.state(l.SKU)
 	switch {
@@ -468,6 +472,8 @@ func (m *orderMatcher) matchSale(st *skuState, l *OrderLine) {
 	case inStock-later < l.Quantity-have:
 		l.set(OrderUnclear, "the order is older than your purchase of these goods on %s; if it did sell them, record the sale yourself", bought)
 		l.Code = BeforePurchase
+	case l.loweredBy != 0:
+		l.set(OrderUnclear, "%s", orderfile.LoweredBill(l.loweredBy))
 	default:
 		l.Outcome, l.steps = OrderToSell, st.saleSteps(l, have)
 		if have > 0 {

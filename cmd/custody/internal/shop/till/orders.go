@@ -88,6 +88,7 @@ type OrderLine struct {
 	steps        []orderStep
 	payments     []retail.PaymentRequest
 
+	loweredBy   int    // the row of its receipt that gives credit for an unknown SKU, or 0
 	mayBeBooked bool   // the book has its number and SKU, and the file does not show whether that is its receipt
 	bookedTo    string // the customer of another receipt, to whom an earlier import booked it
 }
@@ -222,6 +223,9 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 	if err != nil {
 		return nil, err
 	}
+	if err := known.checkColumns(file.Columns); err != nil {
+		return nil, err
+	}
 	o := &Orders{Source: file.Source, Columns: file.Columns, Lines: []*OrderLine{}}
 	o.Notes = append(file.Columns.Sentences(), file.Assumptions...)
 	if syncErr != nil {
@@ -242,6 +246,9 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 		o.Lines = append(o.Lines, l)
 		m.lines[orderKey(l.Order)] = append(m.lines[orderKey(l.Order)], l)
 	}
+	if err := m.markLoweredBills(o.Lines); err != nil {
+		return nil, err
+	}
 	for _, l := range o.Lines {
 		m.rememberInstallments(l)
 		if err := m.match(ctx, l); err != nil {
@@ -251,7 +258,7 @@ func (s *Service) PlanOrders(ctx context.Context, content []byte, options orderf
 			l.checkSkippedPayments()
 		}
 	}
-	o.notes, o.Questions = append(known.notes, m.notes...), openQuestions(o.Lines)
+	o.notes, o.Questions = append(known.notes, m.notes...), openQuestions(o.Lines, file.Unread)
 	if err := m.checkVanished(); err != nil {
 		return nil, err
 	}

@@ -20,6 +20,8 @@ const (
 	AskTotals      fault.Code = "order-shared-total"
 	AskPayment     fault.Code = "order-unknown-payment"
 	AskColumn      fault.Code = "order-unread-column"
+	AskColumns     fault.Code = "order-unread-columns"
+	AskFlag        fault.Code = "order-flagged"
 	AskZone        fault.Code = "order-unknown-zone"
 	AskRound       fault.Code = "order-third-decimal"
 )
@@ -89,7 +91,13 @@ var (
 		Choices: []Choice{{"round=yes", "Round them, so 14.505 is 14.51"}},
 		reason:  "an amount has a third decimal, and your book keeps two",
 	}
-	questions = []*Question{numberQuestion, refundedQuestion, earlyQuestion, decimalQuestion, amountQuestion, totalsQuestion, roundQuestion}
+	columnsQuestion = &Question{
+		Code: AskColumns, Text: "Does any of that change what was paid? If so, first say what is in that column. Your book keeps the answers.",
+		Choices: []Choice{{"columns=" + orderfile.ColumnHarmless, "None of these columns changes what was paid"}},
+	}
+	questions = []*Question{
+		numberQuestion, refundedQuestion, earlyQuestion, decimalQuestion, amountQuestion, totalsQuestion, roundQuestion, columnsQuestion,
+	}
 )
 
 func (q *Question) offers(answer Answer) bool {
@@ -124,7 +132,7 @@ func checkAnswers(answers []Answer) error {
 }
 
 // openQuestions returns the questions for which some lines wait.
-func openQuestions(lines []*OrderLine) (open []Question) {
+func openQuestions(lines []*OrderLine, unread []orderfile.Question) (open []Question) {
 	places := map[string]int{} // by text
 	for _, l := range lines {
 		for _, q := range l.waitsFor {
@@ -134,6 +142,9 @@ func openQuestions(lines []*OrderLine) (open []Question) {
 			}
 			open[places[q.Text]].Lines++
 		}
+	}
+	if at := slices.IndexFunc(open, func(q Question) bool { return q.Code == AskColumn }); at >= 0 {
+		return slices.Replace(open, at, at+1, columnQuestions(unread, open[at].Lines)...)
 	}
 	return open
 }

@@ -36,14 +36,44 @@ func TestUnreadColumnAndUnknownZoneAreAskedOnceAndKept(t *testing.T) {
 		return "receipt,date,Time Zone,SKU,quantity," + price + ",Goodwill,payment\n" + receipt + ",2026-03-02 12:00,Pacific Time,C-1,1,100,5,Check\n"
 	}
 	o := wantOrders(s.Shop, t, file("1", "price"), "C-1 needs-person", till.RecordEarly)
-	WantEqual(t, "questions", fmt.Sprint(o.Questions[0].Code, " ", o.Questions[1].Code), "order-unknown-zone order-unread-column")
+	WantEqual(t, "questions", fmt.Sprint(o.Questions[0].Code, " ", o.Questions[1].Code), "order-unknown-zone order-unread-columns")
 	o = wantOrders(s.Shop, t, file("1", "price"), "C-1 sold", till.RecordEarly, o.Questions[0].Choices[0].Answer, "column:goodwill=discount")
 	WantEqual(t, "details", o.Lines[0].Details(), "paid by check")
 	wantOrders(s.Shop, t, file("2", "price"), "C-1 sold", till.RecordEarly)
 	WantEqual(t, "the kept answers", s.salesByInvoice()["2"], "2026-03-02 9500 USD cheque")
 
 	// Another column of prices may have the discount taken off already.
-	wantQuestion(t, wantOrders(s.Shop, t, file("3", "total"), "C-1 needs-person", till.RecordEarly), till.AskColumn, 1)
+	o = wantOrders(s.Shop, t, file("3", "total"), "C-1 needs-person", till.RecordEarly)
+	WantEqual(t, "the code", o.Lines[0].Code, till.AskColumn)
+}
+
+func TestOneAnswerSettlesTheColumnsThatWereShown(t *testing.T) {
+	s := newStore(t)
+	s.imports("SKU,Name,Metal,Qty\nC-1,Chain,14K gold,9\n")
+	const header = "receipt,date,SKU,quantity,price,payment,Cur,Clerk,Voucher,Deposit\n"
+	file := header + "1,2026-03-02,C-1,1,100,Cash,EUR,North,,\n"
+	o := wantOrders(s.Shop, t, file, "C-1 needs-person", till.RecordEarly)
+	wantOrders(s.Shop, t, file, "C-1 sold", till.RecordEarly, o.Questions[0].Choices[0].Answer, "column:Cur=currency")
+	wantOrders(s.Shop, t, header+"2,2026-03-02,C-1,1,100,Cash,CHF,South,,\n", "C-1 sold", till.RecordEarly)
+	WantEqual(t, "the kept answers", s.salesByInvoice()["2"], "2026-03-02 10000 CHF cash")
+	wantOrders(s.Shop, t, header+"3,2026-03-02,C-1,1,100,Cash,CHF,South,20,\n", "C-1 needs-person", till.RecordEarly)
+
+	file = header + "4,2026-03-02,C-1,1,100,Cash,CHF,South,,30\n"
+	o = wantOrders(s.Shop, t, file, "C-1 needs-person", till.RecordEarly)
+	wantOrders(s.Shop, t, file, "C-1 sold", till.RecordEarly, o.Questions[0].Choices[0].Answer)
+	if _, err := s.Till.PlanOrders(t.Context(), []byte(file), orderfile.Options{}, "column:payment=ignore"); err == nil {
+		t.Error("an answer without an effect is accepted")
+	}
+}
+
+func TestRowThatLowersTheBillHoldsItsReceipt(t *testing.T) {
+	s := newStore(t)
+	s.imports("SKU,Name,Metal,Qty\nC-1,Chain,14K gold,9\n")
+	for _, row := range []string{"DISCOUNT,1,-100", ",1,-100", "TRADE-IN,-1,300"} {
+		file := tillHeader + "5,2026-03-02,C-1,1,1000,Cash,\n5,2026-03-02," + row + ",Cash,\n"
+		o := Must(s.Till.PlanOrders(t.Context(), []byte(file), orderfile.Options{}, till.RecordEarly))
+		WantEqual(t, "lines to sign beside "+row, o.ToSign(), 0)
+	}
 }
 
 func TestOtherPriceOfARecordedLineIsListed(t *testing.T) {
@@ -155,7 +185,8 @@ func TestOrderFilesGiveExactlyTheirSales(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		m, sku := newMadeUpTill(random), fmt.Sprint("C-", seed)
 		options := orderfile.Options{Zone: time.FixedZone("", anyOf(random, -5*3600, 3*3600))}
-		rows := [][]string{{"receipt", "date", "SKU", "quantity", "price", "currency", m.discount, "payment"}}
+		currency := anyOf(random, "currency", "Cur "+m.ownMeans)
+		rows := [][]string{{"receipt", "date", "SKU", "quantity", "price", currency, m.discount, "payment"}}
 		if m.hasTotal {
 			rows[0] = append(rows[0], "Line total")
 		}
@@ -171,7 +202,7 @@ func TestOrderFilesGiveExactlyTheirSales(t *testing.T) {
 		Must(0, writer.WriteAll(rows))
 
 		trueAnswers := []till.Answer{till.RecordEarly, "amount=total", till.Answer("payment:" + m.ownMeans + "=transfer"), "decimal=point"}
-		trueAnswers = append(trueAnswers, till.Answer("column:"+m.discount+"=discount"))
+		trueAnswers = append(trueAnswers, till.Answer("column:"+m.discount+"=discount"), till.Answer("column:"+currency+"=currency"))
 		if m.isDecimalComma {
 			trueAnswers[3] = "decimal=comma"
 		}
@@ -188,7 +219,7 @@ func TestOrderFilesGiveExactlyTheirSales(t *testing.T) {
 			}
 		}
 	}
-	for _, code := range []string{"", "order-decimal-mark", "order-total-disagrees", "order-unknown-payment"} {
+	for _, code := range []string{"", "order-decimal-mark", "order-total-disagrees", "order-unknown-payment", "order-unread-column"} {
 		if asked[code] == 0 {
 			t.Errorf("no line had the code %q: %v", code, asked)
 		}

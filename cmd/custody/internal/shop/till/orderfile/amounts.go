@@ -160,8 +160,6 @@ type figures struct {
 	gross      uint64 // price times quantity
 	discounted uint64 // less the row's own discount
 	tax        uint64
-	// isProven says that a total agrees with the price, or that the shop has said that the total is right.
-	isProven bool
 }
 
 // compareTotals holds the prices of a receipt's sales against a column of totals, which may be those of the rows or
@@ -181,7 +179,6 @@ func (r *reader) compareTotals(lines []Line, rows []record, all []figures, c col
 		hasOtherPrice := r.cell(row, colUnitPrice) != "" || c == colTotal && r.isNet(row)
 		isCompared := l.Kind == Sale && hasOtherPrice && r.cell(row, c) != ""
 		agrees[i] = !isCompared || isNearOne(stated[i], fitting, uint64(l.Quantity))
-		all[i].isProven = f.isProven || isCompared && agrees[i] && r.isAfterDiscounts(c)
 		if isCompared && all[i].tax == 0 && isNearOne(stated[i], []uint64{l.Cents}, uint64(l.Quantity)) {
 			l.Cents = stated[i] // the price of one piece is rounded
 		}
@@ -199,9 +196,6 @@ func (r *reader) compareTotals(lines []Line, rows []record, all []figures, c col
 	isExchange := slices.ContainsFunc(lines, func(l Line) bool { return l.Kind == Return }) // the file need not price what came back
 	fitsReceipt := isNearOne(stated[0], fitting, pieces)
 	if mayBeOfReceipt && (isExchange || fitsReceipt) {
-		for i := range all {
-			all[i].isProven = all[i].isProven || fitsReceipt && r.isAfterDiscounts(c)
-		}
 		return
 	}
 
@@ -216,7 +210,7 @@ func (r *reader) compareTotals(lines []Line, rows []record, all []figures, c col
 		case c == colTotal && r.cell(rows[i], colTax) != "":
 			l.unclear("its total of %s may or may not include the tax; record the sale yourself", money.Decimal(stated[i]))
 		default:
-			l.Cents, all[i].isProven = stated[i], true
+			l.Cents = stated[i]
 		}
 	}
 }
@@ -234,7 +228,7 @@ func (r *reader) hasSeveralAmounts(rows []record) bool {
 	var amounts []string
 	for _, row := range rows {
 		isLine := r.isGoodsRow(row) && !row.total
-		if text := r.cell(row, r.amountColumn(row)); isLine && mayBeMoney(text) {
+		if text := r.cell(row, r.amountColumn(row)); isLine && hasContent(text) {
 			amounts = append(amounts, strings.Trim(text, "-()")) // an exchange may have the amount with both signs
 		}
 	}
@@ -244,7 +238,7 @@ func (r *reader) hasSeveralAmounts(rows []record) bool {
 // askAboutSharedAmount holds back the sales of a receipt whose rows have one amount and no prices. Many tills repeat the
 // receipt's total on each row, or give it on the first.
 func (r *reader) askAboutSharedAmount(lines []Line, rows []record) {
-	isKnownPerLine := r.hasLineAmounts || r.isTotalChosen || r.profile.Name != ""
+	isKnownPerLine := r.hasLineAmounts || r.profile.Name != ""
 	if len(rows) < 2 || isKnownPerLine || r.first(rows, colUnitPrice) != "" || sum(lines) == 0 {
 		return
 	}

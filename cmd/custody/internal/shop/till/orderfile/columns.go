@@ -11,6 +11,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
+	"github.com/custodyledger/custodyledger/ledger/telling"
 )
 
 // column is the meaning of a column.
@@ -72,7 +73,7 @@ var orderColumns = map[column]string{
 	colGoods:      "lineitemname item itemname description product productname",
 	colUnitPrice:  "lineitemprice unitprice priceeach price itemprice retail",
 	colNet:        "netsales subtotal",
-	colTotal:      "linetotal total totalprice amount itemtotal",
+	colTotal:      "linetotal total totalprice amount itemtotal receipttotal",
 	colDiscount:   "lineitemdiscount discount discounts itemdiscount linediscount discountpct itemdiscountpct linediscountpct",
 	colTax:        "tax salestax taxamount vat vatamount gst hst taxpct salestaxpct vatpct",
 	colCurrency:   "currency currencycode ordercurrency",
@@ -134,18 +135,38 @@ func (t *table) chooseOrderColumns(o Options) error {
 		}
 		ignored = append(ignored, dropped...)
 	}
-	unused := t.watchUnused(ignored)
-	if isKnownExport {
+	return t.applyColumnAnswers(t.findUnused(ignored), o.answer)
+}
+
+// Meanings returns the names of all that a column can be read as.
+func Meanings() (names []string) {
+	for _, c := range slices.Sorted(maps.Keys(orderColumns)) {
+		names = append(names, string(c))
+	}
+	return append(names, ColumnIgnored)
+}
+
+// checkNeededColumns returns an error that names all columns that the file must have, and lacks.
+func (t *table) checkNeededColumns() error {
+	var missing, choices []string
+	for _, c := range []column{colOrder, colDay, colSKU, colQuantity} {
+		if !t.has(c) {
+			missing, choices = append(missing, fmt.Sprintf("%q", c)), append(choices, string(c)+"=HEADER")
+		}
+	}
+	if missing == nil {
 		return nil
 	}
-	return t.applyColumnAnswers(unused, o.answer)
+	return fault.New(fault.Invalid, "file", "it has no column %s: expected Shopify's order export, or a till's export by item with "+
+		"receipt, date, SKU, quantity and price; if it has other headers, name each column, as in %s",
+		telling.List(missing, "or"), telling.List(choices, "and"))
 }
 
 // parseChoice reads MEANING=HEADER.
 func (t *table) parseChoice(choice string) (meaning column, at int, _ error) {
 	name, header, found := strings.Cut(choice, "=")
-	names := append(slices.Sorted(maps.Keys(orderColumns)), colIgnore)
-	n := slices.IndexFunc(names, func(c column) bool { return parse.Key(string(c)) == parse.Key(name) })
+	names := Meanings()
+	n := slices.IndexFunc(names, func(known string) bool { return parse.Key(known) == parse.Key(name) })
 	if !found || n < 0 {
 		return "", 0, fault.New(fault.Invalid, "column", "%.60q: expected a meaning and a header, as in status=Stage; the meanings are %s",
 			choice, strings.Trim(fmt.Sprintf("%q", names), "[]"))
@@ -157,7 +178,7 @@ func (t *table) parseChoice(choice string) (meaning column, at int, _ error) {
 	if at < 0 {
 		return "", 0, fault.New(fault.Invalid, "column", "the file has no column %.60q; write its header as it is in the file", header)
 	}
-	return names[n], at, nil
+	return column(names[n]), at, nil
 }
 
 // choose gives a column the meaning that the user has named. It returns the columns that the user has thereby ruled out.
@@ -188,8 +209,8 @@ func (t *table) choose(meaning column, at int) (ignored []int, _ error) {
 	return ignored, nil
 }
 
-// watchUnused finds the further columns of statuses. It watches the other columns without a meaning, and returns them.
-func (t *table) watchUnused(ignored []int) (unused []int) {
+// findUnused finds the further columns of statuses, and returns the other columns without a meaning.
+func (t *table) findUnused(ignored []int) (unused []int) {
 	t.statuses = []column{colStatus}
 	used := slices.AppendSeq(ignored, maps.Values(t.columns))
 	for at, key := range t.keys {
@@ -198,7 +219,6 @@ func (t *table) watchUnused(ignored []int) (unused []int) {
 		}
 		isStatusOfSale := statusHeader.MatchString(key) && !otherStatusHeader.MatchString(key)
 		if !isStatusOfSale || len(t.statuses) == statusesMax {
-			t.watched = append(t.watched, newWatch(at, key))
 			unused = append(unused, at)
 			continue
 		}

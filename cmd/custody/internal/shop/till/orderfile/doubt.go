@@ -53,11 +53,12 @@ var (
 type watch struct {
 	at     int
 	status func(text string) status // zero if the text allows a sale
+	isFlag bool                     // its header names the status
 }
 
 func newWatch(at int, key string) watch {
 	flag := func(s status) watch {
-		return watch{at, func(text string) status {
+		return watch{at: at, isFlag: true, status: func(text string) status {
 			if isNo(text) {
 				return 0
 			}
@@ -72,11 +73,11 @@ func newWatch(at int, key string) watch {
 	case unpaidHeader.MatchString(key):
 		return flag(statusUnpaid)
 	case typeHeader.MatchString(key):
-		return watch{at, statusInType}
+		return watch{at: at, status: statusInType}
 	case nameHeader.MatchString(key) && !noteHeader.MatchString(key):
-		return watch{at, statusInName}
+		return watch{at: at, status: statusInName}
 	}
-	return watch{at, statusInText}
+	return watch{at: at, status: statusInText}
 }
 
 func statusOfWord(word string) status {
@@ -131,6 +132,7 @@ func statusInType(text string) status {
 type doubt struct {
 	status status
 	reason string
+	flag   string // see Line.Flag
 }
 
 func (t *table) newDoubt(s status, at int, text string) doubt {
@@ -139,7 +141,7 @@ func (t *table) newDoubt(s status, at int, text string) doubt {
 		says = "is empty"
 	}
 	const byHand = "if the goods have left before they were paid in full, record the sale and its payments yourself"
-	advice := "if that does not matter, name the column as one to ignore"
+	advice := fmt.Sprintf(`if that does not matter, give %q with --column, or under "Columns with other headers"`, "ignore="+t.headerAt(at))
 	isOfPayment := func(c column) bool { return t.has(c) && t.columns[c] == at }
 	switch {
 	case s != statusUnpaid || text == "":
@@ -148,7 +150,7 @@ func (t *table) newDoubt(s status, at int, text string) doubt {
 	default:
 		advice = byHand + "; " + advice
 	}
-	return doubt{s, fmt.Sprintf("its column %.40q %s; %s", t.header.Cells[at], says, advice)}
+	return doubt{status: s, reason: fmt.Sprintf("its column %.40q %s; %s", t.header.Cells[at], says, advice)}
 }
 
 // applyDoubts holds back a line that its row or its receipt speaks against.
@@ -175,6 +177,7 @@ func (r *reader) applyDoubts(l *Line, row, head record) {
 		isVoidReturn := l.Kind == Return && d.status == statusVoid
 		if isDoubtfulSale || isVoidReturn {
 			l.unclear("%s", d.reason)
+			l.Flag = d.flag
 		}
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
@@ -60,6 +59,8 @@ type Question struct {
 	Word string
 	// Beside is the key of the header of the prices, in a question about a column.
 	Beside string
+	// Sample is a cell of that column. It is empty until the rows are read.
+	Sample string
 }
 
 // Topic is what a Question is about.
@@ -120,6 +121,8 @@ type Line struct {
 	Asks []Question
 	// UnknownZone is the name of a time zone that is not understood. Day is then as the file writes it, and may be wrong.
 	UnknownZone string
+	// Flag is the header of the column, such as Deposit, for which the line is Unclear unless it is ColumnIgnored.
+	Flag string
 	// OnAccount says that the customer has not paid yet.
 	OnAccount bool
 
@@ -141,6 +144,7 @@ type File struct {
 	Assumptions []string // sentences
 	Lines       []Line   // oldest first
 	Columns     Columns
+	Unread      []Question // about each column that has content, and neither a meaning nor an answer
 
 	rows []Line // before merging
 }
@@ -154,11 +158,8 @@ func Read(content []byte, o Options) (*File, error) {
 	if err := t.chooseOrderColumns(o); err != nil {
 		return nil, err
 	}
-	for _, c := range []column{colOrder, colDay, colSKU, colQuantity} {
-		if !t.has(c) {
-			return nil, fault.New(fault.Invalid, "file", "it has no column %q: expected Shopify's order export, or a till's "+
-				"export by item with receipt, date, SKU, quantity and price; if it has another header, name the column, as in %[1]s=HEADER", c)
-		}
+	if err := t.checkNeededColumns(); err != nil {
+		return nil, err
 	}
 	if err := t.readRows(); err != nil {
 		return nil, err
@@ -178,6 +179,8 @@ func Read(content []byte, o Options) (*File, error) {
 	if t.profile.Caveat != "" {
 		r.assume(t.profile.Caveat)
 	}
+	f.Unread = r.openColumns()
+	r.hasOpenColumns = f.Unread != nil
 	orders := r.orders()
 	r.hasLineAmounts = slices.ContainsFunc(orders, r.hasSeveralAmounts)
 	for _, rows := range orders {

@@ -110,6 +110,7 @@ func TestNothingIsGuessed(t *testing.T) {
 		header + "1,2026-03-04,A,1,$5\n":                     "currency",
 		header + "1,13/4/2026,A,1,5\n2,4/13/2026,A,1,5\n":    "others the month",
 		"receipt,date,quantity\n1,2026-03-04,1\n":            `no column "SKU"`,
+		"Bon-Nr,date,Menge\n1,2026-03-04,1\n":                "receipt=HEADER, SKU=HEADER and quantity=HEADER",
 		header + strings.Repeat("1,2026-03-04\n", RowsMax+1): "more than",
 	} {
 		if _, err := Read([]byte(file), Options{Country: "BE"}); err == nil || !strings.Contains(err.Error(), want) {

@@ -29,6 +29,7 @@ type reader struct {
 	isDecimalOpen   bool  // an amount can be read in two ways
 	marksCompleted  bool  // some row has that status, so a blank one does not mean it
 	hasLineAmounts  bool  // the rows of some receipt differ in their amounts, so those are not the receipt's
+	hasOpenColumns  bool  // see File.Unread
 	err             error // concerns the whole file
 }
 
@@ -61,11 +62,11 @@ func (r *reader) readTimes() error {
 		return err
 	}
 	for i, row := range r.rows {
-		if moment, hasClock, err := r.moment(row); err == nil {
+		if moment, zone, hasClock, err := r.moment(row); err == nil {
 			if r.rows[i].day = moment.Format(time.DateOnly); hasClock {
 				r.rows[i].clock = moment.Format(time.TimeOnly)
-				if name := r.zoneName(row); r.zoneNamed(name) == nil {
-					r.rows[i].unknownZone = name
+				if r.zoneNamed(zone) == nil {
+					r.rows[i].unknownZone = zone
 				}
 			}
 		}
@@ -76,7 +77,8 @@ func (r *reader) readTimes() error {
 func (r *reader) settleDayOrder() error {
 	var shown parse.DayOrder
 	for _, row := range r.rows {
-		shown |= parse.OrderShown(r.cell(row, colDay))
+		date, _ := cutZone(r.cell(row, colDay))
+		shown |= parse.OrderShown(date)
 	}
 	switch r.Dates = cmp.Or(shown, r.Dates); r.Dates {
 	case parse.DayFirst | parse.MonthFirst:
@@ -85,10 +87,11 @@ func (r *reader) settleDayOrder() error {
 		return nil
 	}
 	at := slices.IndexFunc(r.rows, func(row record) bool {
-		if _, err := parse.Day(r.cell(row, colDay), 0); err == nil {
+		date, _ := cutZone(r.cell(row, colDay))
+		if _, err := parse.Day(date, 0); err == nil {
 			return false
 		}
-		_, err := parse.Day(r.cell(row, colDay), parse.DayFirst)
+		_, err := parse.Day(date, parse.DayFirst)
 		return err == nil
 	})
 	switch {
@@ -111,14 +114,19 @@ func (r *reader) dateText(row record) string {
 	return words.Join(" ", date, clock)
 }
 
-// moment reads a row's time. In a zone that is not understood, it takes the time as it is written.
-func (r *reader) moment(row record) (_ time.Time, hasClock bool, _ error) {
+// moment reads a row's time and the name of its zone. In a zone that is not understood, it takes the time as it is written.
+func (r *reader) moment(row record) (_ time.Time, zone string, hasClock bool, _ error) {
 	local := cmp.Or(r.Zone, time.Local)
-	moment, hasClock, err := parse.Moment(r.dateText(row), r.Dates, cmp.Or(r.zoneNamed(r.zoneName(row)), local), local)
+	zone = r.zoneName(row)
+	moment, hasClock, err := parse.Moment(r.dateText(row), r.Dates, cmp.Or(r.zoneNamed(zone), local), local)
+	if date, name := cutZone(r.dateText(row)); err != nil && name != "" {
+		zone = name
+		moment, hasClock, err = parse.Moment(date, r.Dates, cmp.Or(r.zoneNamed(zone), local), local)
+	}
 	if err == nil && moment.Year() <= 1970 {
 		err = errors.New("a day after 1970")
 	}
-	return moment, hasClock, err
+	return moment, zone, hasClock, err
 }
 
 func (r *reader) assume(sentence string) {
@@ -172,7 +180,7 @@ func countryOf(text string) (code string, ok bool) {
 // day returns a row's day. One that cannot be read makes the line unclear.
 func (r *reader) day(l *Line, row record) string {
 	if row.day == "" {
-		_, _, err := r.moment(row)
+		_, _, _, err := r.moment(row)
 		l.unclear("%.40q is no date: expected %v", r.dateText(row), err)
 	}
 	return row.day

@@ -2,6 +2,7 @@ package orderfile
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -38,10 +39,11 @@ type record struct {
 	cells   []cell
 	broken  bool // its quotation marks do not match
 	tooWide bool
-	unsaved bool            // a cell with a meaning is a formula without a result
-	total   bool            // it begins like a sum
-	doubt   doubt           // from a watched column
-	numbers []*unreadColumn // the first of those that have a number in this row
+	unsaved bool  // a cell with a meaning is a formula without a result
+	total   bool  // it begins like a sum
+	doubt   doubt // from a watched column
+	// The first of the unread columns with content in this row that lacks an answer, and that is answered as ColumnManual.
+	unread, manual *unreadColumn
 
 	// In the shop's time zone, as 2027-01-31 and 15:04:05. Each is empty if the row has none that can be read.
 	day, clock  string
@@ -162,9 +164,16 @@ func (t *table) record(row sheet.Row) record {
 			r.cells = append(r.cells, cell{at, text})
 		}
 	}
-	for i, u := range t.unread {
-		if len(r.numbers) < numbersMax && mayBeMoney(row.Cell(u.at)) {
-			r.numbers = append(r.numbers, &t.unread[i])
+	for i := range t.unread {
+		switch u := &t.unread[i]; {
+		case !hasContent(row.Cell(u.at)):
+		case u.isManual:
+			r.manual = cmp.Or(r.manual, u)
+		default:
+			r.unread = cmp.Or(r.unread, u)
+			if u.question.Sample == "" {
+				u.question.Sample = words.OneLine(fmt.Sprintf("%.40s", row.Cell(u.at)))
+			}
 		}
 	}
 	for _, w := range t.watched {
@@ -174,6 +183,9 @@ func (t *table) record(row sheet.Row) record {
 		if text := row.Cells[w.at]; text != "" {
 			if s := w.status(text); s > r.doubt.status {
 				r.doubt = t.newDoubt(s, w.at, text)
+				if w.isFlag {
+					r.doubt.flag = t.headerAt(w.at)
+				}
 			}
 		}
 	}

@@ -43,9 +43,9 @@ func (r *reader) tillOrder(rows []record) (lines []Line) {
 		r.pay(l, cmp.Or(r.cell(row, colMeans), means), l.Cents+l.Tax, r.isSettled(row, head))
 		r.applyStatus(l, row, head)
 		r.applyDoubts(l, row, head)
-		r.askAboutUnread(l, row, head, all[i].isProven || r.isTotalChosen && l.Currency != "")
 	}
 	r.holdUnpaid(lines, goods)
+	r.holdReceipt(lines, goods, rows, head)
 	return sharePayments(order, payments, lines)
 }
 

@@ -11,17 +11,20 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
-// A number in a column that is not read may be the true price, or a discount. Neither its header nor its size can rule
-// that out, so the shop is asked about each such column, unless a total proves the price.
+// A column that is not read may have a currency, a kind of discount or a voucher. Neither its header, nor its cells, nor
+// a total can rule that out, so the shop is asked about each such column that has content.
 
-// The answers to AskColumn.
+// The answers to AskColumn, besides the other Meanings.
 const (
-	ColumnHarmless = "ignore"
-	ColumnDiscount = "discount" // an amount that is still to be taken off the line
-	ColumnPercent  = "percent"  // likewise, as a percentage
-	ColumnPrice    = "price"
-	ColumnTotal    = "total"
-	ColumnManual   = "manual" // a person records the sales that have a number there
+	ColumnHarmless      = "harmless" // it is still watched for words such as "canceled"
+	ColumnIgnored       = "ignore"
+	ColumnDiscount      = "discount" // an amount that is still to be taken off the line
+	ColumnPercent       = "percent"  // likewise, as a percentage
+	ColumnOrderDiscount = "order discount"
+	ColumnPrice         = "price"
+	ColumnTotal         = "total"
+	ColumnCurrency      = "currency"
+	ColumnManual        = "manual" // a person records the receipts that have something there
 )
 
 // unreadColumn is a column without a meaning, in a file that is no known export.
@@ -31,69 +34,122 @@ type unreadColumn struct {
 	isManual bool // the shop has answered ColumnManual
 }
 
-// applyColumnAnswers gives the unused columns the meanings that the shop has answered, and sets unread to the others.
+// headerAt names a column in questions and answers.
+func (t *table) headerAt(at int) string {
+	return fmt.Sprintf("%.*s", keyBytesMax, cmp.Or(strings.TrimSpace(words.OneLine(t.header.Cells[at])), fmt.Sprint("column ", at+1)))
+}
+
+// applyColumnAnswers gives the unused columns the meanings that the shop has answered. It watches the others, and sets
+// unread to those that lack an answer.
 func (t *table) applyColumnAnswers(unused []int, answer func(Question) string) error {
 	// An answer holds only beside the same column of prices, because another column may have the discount taken off.
 	var prices string
 	if at := slices.IndexFunc(priceColumns, t.has); at >= 0 {
 		prices = t.keys[t.columns[priceColumns[at]]]
 	}
-	var hasAnsweredPrice bool
-	for _, at := range unused {
-		header := cmp.Or(strings.TrimSpace(words.OneLine(t.header.Cells[at])), fmt.Sprint("column ", at+1))
-		q := Question{Topic: AskColumn, Word: fmt.Sprintf("%.*s", keyBytesMax, header), Beside: prices}
-		switch meaning := answer(q); {
-		case meaning == ColumnHarmless:
-		case meaning == ColumnDiscount, meaning == ColumnPercent:
+	var taken []column // by an answer
+	for len(unused) > 0 {
+		at := unused[0]
+		unused = unused[1:]
+		q := Question{Topic: AskColumn, Word: t.headerAt(at), Beside: prices}
+		said := answer(q)
+		switch meaning := column(said); {
+		case said == ColumnIgnored:
+		case said == ColumnDiscount, said == ColumnPercent:
 			t.addDeduction(at)
-			t.units[at].isPercent = t.units[at].isPercent || meaning == ColumnPercent
-		case (meaning == ColumnPrice || meaning == ColumnTotal) && !hasAnsweredPrice:
-			hasAnsweredPrice = true
-			if _, err := t.choose(column(meaning), at); err != nil {
+			t.units[at].isPercent = t.units[at].isPercent || said == ColumnPercent
+		case t.canRead(meaning) && !slices.Contains(taken, meaning):
+			if slices.Contains(priceColumns, meaning) {
+				taken = append(taken, priceColumns...)
+			} else if taken = append(taken, meaning); t.has(meaning) {
+				unused = append(unused, t.columns[meaning]) // it loses its meaning
+			}
+			if _, err := t.choose(meaning, at); err != nil {
 				return err
 			}
 		default:
-			t.unread = append(t.unread, unreadColumn{at, q, meaning == ColumnManual})
+			t.watched = append(t.watched, newWatch(at, t.keys[at]))
+			if isOpen := said != ColumnHarmless && t.profile.Name == ""; isOpen || said == ColumnManual {
+				t.unread = append(t.unread, unreadColumn{at, q, said == ColumnManual})
+			}
 		}
 	}
+	slices.SortFunc(t.watched, func(a, b watch) int { return a.at - b.at })
 	return nil
 }
 
-// amountInText finds the amount in a remark such as "10% off" or "less $20".
-var amountInText = lazyregexp.New(`\d ?[%\p{Sc}]|\p{Sc} ?\d`)
-
-// mayBeMoney reports whether a cell is a number other than zero, or names an amount.
-func mayBeMoney(text string) bool {
-	if !strings.ContainsAny(text, "123456789") {
-		return false
-	}
-	number, _ := parse.CutMinus(text)
-	_, err := parse.Price(number, parse.Style{Decimal: parse.Point | parse.Comma})
-	return err == nil || amountInText.MatchString(text)
+// canRead reports whether a column with a meaning would be used. An order's discount is taken off prices of pieces only.
+func (t *table) canRead(meaning column) bool {
+	return orderColumns[meaning] != "" && (meaning != colOrderOff || t.has(colUnitPrice))
 }
 
-// numbersMax bounds the unread numbers that are kept of one row. The others are asked about once these are answered.
-const numbersMax = 20
+var zeroAmount = lazyregexp.New(`^-?\p{Sc}?0+([.,]0+)? ?[%\p{Sc}]?$`)
 
-// askAboutUnread holds back a sale whose row or receipt has a number that may change its price.
-func (r *reader) askAboutUnread(l *Line, row, head record, isProven bool) {
-	if l.Kind != Sale {
-		return
-	}
-	if !r.isReceiptRow(head) {
-		head = record{}
-	}
-	for _, u := range slices.Concat(row.numbers, head.numbers) {
-		switch {
-		case u.isManual:
-			l.unclear("its column %q has a number, and you have answered that you record such sales yourself", u.question.Word)
-		case !isProven:
-			l.ask(u.question)
+// hasContent reports whether a cell is neither empty nor zero.
+func hasContent(text string) bool {
+	text = strings.TrimSpace(text)
+	return text != "" && !zeroAmount.MatchString(text)
+}
+
+// openColumns returns the questions about the unread columns that have content. It asks each again with its sample,
+// because one answer may settle all columns that the shop is shown.
+func (r *reader) openColumns() (open []Question) {
+	for _, u := range r.unread {
+		if !u.isManual && u.question.Sample != "" && r.answer(u.question) != ColumnHarmless {
+			open = append(open, u.question)
 		}
 	}
-	for _, c := range r.deductions {
-		if !isProven && r.cell(row, c) == "" && mayBeMoney(r.cell(head, c)) {
-			l.unclear("its column %.40q has a discount for the whole receipt; record the sale yourself", r.header.Cells[r.columns[c]])
+	return open
+}
+
+// holdReceipt holds back all sales of a receipt if one of its rows has something that may change what was paid.
+func (r *reader) holdReceipt(lines []Line, goods, rows []record, head record) {
+	var reason string
+	var asks []Question
+	for _, row := range rows {
+		if row.manual != nil {
+			reason = fmt.Sprintf("its receipt has something in the column %q, and you have answered that you record such sales yourself",
+				row.manual.question.Word)
+		}
+		if row.unread != nil && r.hasOpenColumns && asks == nil {
+			asks = []Question{row.unread.question}
 		}
 	}
+	for i, row := range goods {
+		if r.lowersBill(lines[i], row) {
+			reason = LoweredBill(row.line)
+		}
+		for _, c := range r.deductions {
+			if r.isReceiptRow(head) && r.cell(row, c) == "" && hasContent(r.cell(head, c)) {
+				reason = fmt.Sprintf("its column %.40q has a discount for the whole receipt; record the sale yourself", r.header.Cells[r.columns[c]])
+			}
+		}
+	}
+	for i := range lines {
+		if l := &lines[i]; l.Kind == Sale && reason != "" {
+			l.unclear("%s", reason)
+		} else if l.Kind == Sale {
+			l.ask(asks...)
+		}
+	}
+}
+
+// lowersBill reports whether a row that is not recorded has money that may be taken off its receipt.
+func (r *reader) lowersBill(l Line, row record) bool {
+	if l.Kind != Unclear && l.Kind != Ignored {
+		return false
+	}
+	price := cmp.Or(r.cell(row, colUnitPrice), r.cell(row, r.amountColumn(row)))
+	if !hasContent(price) {
+		return slices.ContainsFunc(append([]column{colDiscount}, r.deductions...), func(c column) bool { return hasContent(r.cell(row, c)) })
+	}
+	_, isNegative := parse.CutMinus(price)
+	_, isReturned := parse.CutMinus(r.cell(row, colQuantity))
+	hasDeposit := row.doubt.status == statusUnpaid && row.doubt.flag != ""
+	return l.Kind == Unclear && (isNegative || isReturned || hasDeposit)
+}
+
+// LoweredBill is the reason for which a sale is not recorded beside a row that is not understood.
+func LoweredBill(row int) string {
+	return fmt.Sprintf("row %d of its receipt may lower what was paid, and is not understood; correct the file, or record the sale yourself", row)
 }

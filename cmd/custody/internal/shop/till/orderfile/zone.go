@@ -7,6 +7,7 @@ import (
 	"time"
 	_ "time/tzdata" // Windows has no database of zones
 
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/lazyregexp"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
 )
 
@@ -25,6 +26,16 @@ func LoadZone(name string) *time.Location {
 // zoneName returns what a row or a header says of the time zone, or "".
 func (r *reader) zoneName(row record) string {
 	return fmt.Sprintf("%.*s", keyBytesMax, cmp.Or(r.cell(row, colZone), r.unit(colTime).zone, r.unit(colDay).zone))
+}
+
+var zoneAfterClock = lazyregexp.New(`^(.*\d:\d\d(?:\.\d+)?(?: ?[AaPp]\.?[Mm]\.?)?) +(?:\((\pL[\pL_/ -]{1,60})\)|(\pL[\pL_/ &()-]{1,60}))$`)
+
+// cutZone separates a date and its time from the words after them, which may name a zone.
+func cutZone(text string) (date, name string) {
+	if m := zoneAfterClock.FindStringSubmatch(text); m != nil {
+		return m[1], m[2] + m[3]
+	}
+	return text, ""
 }
 
 // zoneNamed returns nil if neither the name nor the shop says which zone it is.
