@@ -35,6 +35,16 @@ func TestOrdersAndOriginsByPageAndCommand(t *testing.T) {
 	d.isRefused("--yes", "orders till.csv --answer early=record")
 	wantText(t, d.types("orders", "till.csv", "--answer", "early=record", "--yes"), "1 sold, 3 already recorded, 1 unknown SKU", "X-9")
 
+	const withClerk = "receipt,date,SKU,quantity,price,Clerk,Till note\n5,2020-02-06,R-2,1,700 USD,North,gift\n"
+	d.file("till.csv", withClerk)
+	wantText(t, d.types("orders", "till.csv"), `"Clerk" (such as "North")`, "--answer columns=harmless", "column:Clerk=currency")
+	b.Open(d.Address + "sales")
+	b.Click("Import sales")
+	b.Choose("The export", "made-up.csv", []byte(withClerk))
+	b.Click("Look at it")
+	b.Click("None of these columns changes what was paid")
+	b.Shows("1 × R-2 for 700 USD")
+
 	b.Open(d.Address + "sales")
 	b.Click("Origins for a web shop")
 	b.Inspect("origins-form")

@@ -24,6 +24,7 @@ var goodsAdvice = advice{
 
 	shipping.MemoUnpriced:   "'custody send --mode memo-to-sale' takes a --price, and 'custody shipment settle' takes the prices that the memo has.",
 	retail.AllPiecesGo:      "Say how many pieces go, as in --part 1, or --part ITEM=1 for a shipment.",
+	retail.NoEqualPieces:    "'custody transform split ITEM --take PART' takes some out.",
 	registry.UnlikelyWeight: "Check the weight and its unit.",
 	workshop.LinesLost:      "To keep them, add --out line=${first:text}, and so on for each line.",
 	workshop.PieceIsWhole: "'custody show $item' numbers its lines, 'custody fill-in' records missing weights, and " +

@@ -20,6 +20,9 @@ import (
 // AllPiecesGo is the code of the warning that a sale is of all of several equal pieces.
 const AllPiecesGo fault.Code = "all-pieces-go"
 
+// NoEqualPieces is the code of the refusal to sell a number of pieces out of goods that must be split first.
+const NoEqualPieces fault.Code = "no-equal-pieces"
+
 // WholeLotWarning returns the warning for a sale that gives no count. It applies only to several equal pieces.
 func WholeLotWarning(goods *stock.Item) (_ business.Warning, applies bool) {
 	m := goods.Raw().View.GetMatter()
@@ -99,7 +102,7 @@ func partOf(p *planning.Plan, to Sale) (*custodyv1.Portion, error) {
 		return nil, fault.New(fault.Invalid, "part", "%s is not several equal pieces; for a length of it, add the unit, such as 18in or 3.2g",
 			p.Goods.Title())
 	case !several && m.GetMaterial() != custodyv1.Material_MATERIAL_METAL:
-		return nil, fault.New(fault.Invalid, "part", "%s is not several equal pieces; sell all of it, or take some out first", p.Goods.Title())
+		return nil, fault.New(NoEqualPieces, "part", "%s is not several equal pieces; sell all of it, or take some out first", p.Goods.Title())
 	case count > m.Count:
 		return nil, fault.New(fault.Invalid, "part", "there are only %d pieces: expected 1 to %[1]d", m.Count)
 	default:

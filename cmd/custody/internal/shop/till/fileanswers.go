@@ -199,7 +199,7 @@ func (a *fileAnswers) checkColumns(columns orderfile.Columns) error {
 	for _, c := range columns {
 		subject := orderfile.Question{Topic: orderfile.AskColumn, Word: strings.ToLower(strings.TrimSpace(c.Header))}
 		if given := a.given[subject]; given != "" && !a.asked[subject] && c.Meaning != "" && c.Meaning != given {
-			return fault.New(fault.Invalid, "answer", "the column %q is read as %s; to change that, use --column, as in %q",
+			return fault.New(fault.Invalid, "answer", "the column %q is read as %s; no answer changes that, so name it as a column with another meaning, as in %q",
 				c.Header, c.Meaning, "ignore="+c.Header)
 		}
 	}

@@ -64,7 +64,7 @@ var NextSteps = map[fault.Code]string{
 	retail.AllPiecesGo:       "To sell fewer, go back and say how many.",
 	planning.PaymentMismatch: "Check the amount.",
 	planning.StolenNumber:    checkTheStone,
-	core.KeysToBeReplaced:    "If that is wrong, you must object before that day. Call your association now.",
+	core.KeysToBeReplaced:    "If that is wrong, run the command custody party object before that day, and call your association now.",
 
 	planning.ItemPending:    "It is sent again by itself. Try again when Today no longer lists it.",
 	planning.ItemChanged:    "Send the form again if you still want this.",

@@ -141,7 +141,7 @@ func (t *table) newDoubt(s status, at int, text string) doubt {
 		says = "is empty"
 	}
 	const byHand = "if the goods have left before they were paid in full, record the sale and its payments yourself"
-	advice := fmt.Sprintf(`if that does not matter, give %q with --column, or under "Columns with other headers"`, "ignore="+t.headerAt(at))
+	advice := fmt.Sprintf("if that does not matter, name the column as one to ignore, as in %q", "ignore="+t.headerAt(at))
 	isOfPayment := func(c column) bool { return t.has(c) && t.columns[c] == at }
 	switch {
 	case s != statusUnpaid || text == "":
