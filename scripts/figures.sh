@@ -1,7 +1,8 @@
 #!/bin/sh
 # Usage: scripts/figures.sh bench|growth|readme
 # bench and growth copy the tables and the plot that `custodyd bench --publish bin` wrote into their section of the
-# performance page. Every call then rewrites the README's tables, from that page and from scripts/lines.sh.
+# performance page. Every call then rewrites the README's figures from that page, and the programs' sizes on the
+# architecture page.
 set -eu
 page=docs/reference/performance.md
 
@@ -51,4 +52,4 @@ if [ "$1" != readme ]; then
 fi
 replace README.md rates "$(rates)"
 lines=$(scripts/lines.sh programs)
-replace README.md lines "$lines"
+replace docs/developer/architecture.md lines "$lines"

@@ -16,7 +16,7 @@ import (
 )
 
 // auditorPackages are all of our packages that custody-audit may link. An auditor has to trust each of them, so a new
-// one needs a reason, and README.md gives their size.
+// one needs a reason, and the architecture page gives their size.
 var auditorPackages = []string{
 	// What verifies a log.
 	"proto/custody/v1", "ledger", "ledger/audit", "ledger/bundle", "ledger/checkpoint", "ledger/evidence", "ledger/merkle",
@@ -125,15 +125,15 @@ func TestAuditorLinksLittle(t *testing.T) {
 		}
 	}
 
-	// The README's figures are rounded, and may be off by a twentieth.
-	page := texts(t)["README.md"]
+	// The page's figures are rounded, and may be off by a twentieth.
+	page := texts(t)["docs/developer/architecture.md"]
 	stated := regexp.MustCompile(`custody-audit. \| (\d+),000 \| (\d+),000 \| (\d+) \|`).FindStringSubmatch(page)
 	if stated == nil {
-		t.Fatal("the README does not give the program's size")
+		t.Fatal("the architecture page does not give the program's size")
 	}
 	for i, actual := range []int{l.handwritten / 1000, l.generated / 1000, len(l.modules)} {
 		if figure, _ := strconv.Atoi(stated[i+1]); max(figure-actual, actual-figure) > actual/20 {
-			t.Errorf("the README says %q; run scripts/figures.sh readme, which corrects %d to %d", stated[0], figure, actual)
+			t.Errorf("the architecture page says %q; run scripts/figures.sh readme, which corrects %d to %d", stated[0], figure, actual)
 		}
 	}
 }

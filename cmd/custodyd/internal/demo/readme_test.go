@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,12 +17,10 @@ import (
 	"github.com/custodyledger/custodyledger/node/nodetest/localnet/transcripttest"
 )
 
-const (
-	repository = "../../../.."
-	// makeBlock is the README's only block that is not pasted, because this test is a part of both commands.
-	makeBlock = "make demo\nmake test\n"
-	goExample = "scripts/first/go/main.go"
-)
+const repository = "../../../.."
+
+// makeBlocks are the README's only blocks that are not pasted, because this test is a part of both commands.
+var makeBlocks = []string{"make demo\n", "make test\n"}
 
 // pastedPages are the pages whose blocks are pasted beside the running demo, in this order.
 var pastedPages = []string{"README.md", "docs/quickstart.md"}
@@ -39,15 +38,14 @@ func examplesOf(t *testing.T, page string) (examples []example) {
 	for _, block := range fencedBlock.FindAllStringSubmatch(readSource(page), -1) {
 		language, body := block[1], block[2]
 		switch {
-		case body == makeBlock:
+		case slices.Contains(makeBlocks, body):
 			language = "make"
 		case language == "sh":
 			examples = append(examples, example{commands: body})
 		case language == "text" && previous == "sh":
 			examples[len(examples)-1].shown = body
-		case language == "go" && body == readSource(goExample):
 		default:
-			t.Errorf("%s has a block that is neither commands, their output, nor a copy of %s:\n%s", page, goExample, block[0])
+			t.Errorf("%s has a block that is neither commands nor their output:\n%s", page, block[0])
 		}
 		previous = language
 	}
