@@ -203,6 +203,10 @@ func TestAllTextOfAnEMailCounts(t *testing.T) {
 		file := api.Attachment{Name: "answer.eml", Content: []byte(changed)}
 		shop.refuses(origin.AnswerHasErrors, shop.token, "/answers", object{"file": file, "accept": []fault.Code{origin.UnreadText}})
 	}
+	const attached = "message/rfc822\n\nContent-Type: text/html\n\nThis gold is from Russia."
+	file := api.Attachment{Name: "answer.eml", Content: []byte(strings.Replace(mail, plain, attached, 1))}
+	warnings := shop.refuses(api.NotAccepted, shop.token, "/answers", object{"file": file}).Warnings
+	wantText(t, fmt.Sprint(warnings), "This gold is from Russia.", "file-1")
 	shop.wantGaps("C-1")
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/shop/origin/inquiry"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/fault"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/parse"
+	"github.com/custodyledger/custodyledger/cmd/custody/internal/value/words"
 )
 
 // Enclosure is one thing to import from a file. Exactly one of Declaration, Returned and Err is set.
@@ -48,7 +49,7 @@ func ReadContents(f book.File, encoding string) Contents {
 	}
 	r := &mailReader{file: f, encoding: encoding, leftOutOf: map[*parse.Message][]string{}}
 	r.readParts(unpacked.parts)
-	r.addTables()
+	r.addTables(r.otherMessages(unpacked.messages))
 	if r.Enclosures == nil && unpacked.damage == nil {
 		for _, part := range unpacked.parts {
 			if err := checkNotOutlook(r.fileOf(part)); err != nil {
@@ -106,7 +107,7 @@ func (c Contents) Notices() (notices []string) {
 		}
 	}
 	for _, name := range c.LeftOut {
-		notices = append(notices, fmt.Sprintf("The attachment %.100q was not imported. If it has news on origins, save it and import it by itself.", name))
+		notices = append(notices, fmt.Sprintf("The attachment %.100q was not imported. If it has news on origins, import it by itself, or type that answer in.", name))
 	}
 	return notices
 }
@@ -183,9 +184,28 @@ func (r *mailReader) leaveOut(part parse.MailPart) {
 	}
 }
 
+// otherMessages quotes the messages that have neither a table nor a declaration, such as one that forwards an answer.
+// Any of them may be about any answer in the file.
+func (r *mailReader) otherMessages(messages []*parse.Message) (unread []string) {
+	hasEnclosure := map[*parse.Message]bool{}
+	for _, table := range r.tables {
+		hasEnclosure[table.part.Message] = true
+	}
+	for _, e := range r.Enclosures {
+		hasEnclosure[e.message] = true
+	}
+	for _, message := range messages {
+		if !hasEnclosure[message] {
+			text := words.OneLine(strings.Join(slices.Concat(message.Texts, r.leftOutOf[message]), " "))
+			unread = append(unread, fmt.Sprintf("another e-mail in the file says %q", text))
+		}
+	}
+	return unread
+}
+
 // addTables adds an enclosure for each answer. The tables that one message has of one request are one answer, because
 // a row in one table may be an exception to a row in another.
-func (r *mailReader) addTables() {
+func (r *mailReader) addTables(otherMessages []string) {
 	var answers [][]attachedTable
 	for _, table := range r.tablesToImport() {
 		at := slices.IndexFunc(answers, func(answer []attachedTable) bool {
@@ -210,13 +230,16 @@ func (r *mailReader) addTables() {
 				evidence.Name = "answer.zip"
 			}
 		}
-		var whole inquiry.Table
+		whole := inquiry.Table{Unread: slices.Clone(otherMessages)}
 		whole.AddMessage(first.Message, r.leftOutOf[first.Message])
 		for _, table := range answer {
 			whole.Rows = append(whole.Rows, table.Rows...)
 			whole.Damaged = append(whole.Damaged, table.Damaged...)
 			whole.Notes = append(whole.Notes, table.Notes...)
 			whole.Unread = append(whole.Unread, table.Unread...)
+			if isFromEMail := table.part.Message.Texts != nil; isFromEMail { // in a folder or a ZIP, the user sees the name
+				whole.Unread = append(whole.Unread, fmt.Sprintf("the attachment has the name %.200q", table.part.Name))
+			}
 			whole.Addressees = append(whole.Addressees, table.Addressees...)
 			whole.Askers = append(whole.Askers, table.Askers...)
 			whole.EncodingNote = cmp.Or(whole.EncodingNote, table.EncodingNote)

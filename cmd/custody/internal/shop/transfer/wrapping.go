@@ -26,8 +26,9 @@ const (
 
 // unpacker opens ZIP files of attachments, such as "Download all" saves, and the e-mails inside them.
 type unpacker struct {
-	parts  []parse.MailPart
-	damage error // the first reason why parts is incomplete
+	parts    []parse.MailPart
+	messages []*parse.Message
+	damage   error // the first reason why parts is incomplete
 
 	filesCount int
 	bytesCount int
@@ -35,6 +36,7 @@ type unpacker struct {
 
 func (u *unpacker) addMail(mail *parse.Mail, depth int) {
 	u.noteDamage(mail.Damage)
+	u.messages = append(u.messages, mail.Messages...)
 	for _, part := range mail.Parts {
 		u.add(part, depth)
 	}

@@ -27,6 +27,8 @@ const mailPartsMax = 10_000
 type Mail struct {
 	// Parts are those of all messages and of the messages forwarded in them, except images and web pages.
 	Parts []MailPart
+	// Messages has the forwarded ones too.
+	Messages []*Message
 	// Damage is the first reason why Parts is incomplete, or nil.
 	Damage error
 
@@ -101,6 +103,7 @@ func (m *Mail) addMessage(content []byte, depth int) (isMessage bool) {
 	}
 	sent, _ := parsed.Header.Date() // A draft has no date.
 	message := &Message{Content: content, Sent: sent, Texts: []string{headerText(parsed.Header.Get("Subject"))}}
+	m.Messages = append(m.Messages, message)
 	m.addPart(message, textproto.MIMEHeader(parsed.Header), parsed.Body, depth+1)
 	return true
 }
@@ -117,7 +120,7 @@ func (m *Mail) addPart(message *Message, header textproto.MIMEHeader, body io.Re
 	}
 	body = decoded(header, body)
 	if mediaType == "text/html" {
-		message.Texts = append(message.Texts, pageText(body))
+		message.addPage(body)
 		return
 	}
 	if strings.HasPrefix(mediaType, "multipart/") {
@@ -139,8 +142,8 @@ func (m *Mail) addPart(message *Message, header textproto.MIMEHeader, body io.Re
 	}
 }
 
-// pageText returns the text of a web page.
-func pageText(page io.Reader) string {
+// addPage adds the text of a web page.
+func (m *Message) addPage(page io.Reader) {
 	var text strings.Builder
 	tokens := html.NewTokenizer(page)
 	var element atom.Atom // whose start tag came last
@@ -152,11 +155,12 @@ func pageText(page io.Reader) string {
 		if element = 0; kind == html.StartTagToken {
 			element = token.DataAtom
 		}
+		m.HasPictures = m.HasPictures || token.DataAtom == atom.Img
 		if slices.Contains([]atom.Atom{atom.P, atom.Div, atom.Br, atom.Td, atom.Li}, token.DataAtom) {
 			text.WriteString("\n")
 		}
 	}
-	return text.String()
+	m.Texts = append(m.Texts, text.String())
 }
 
 func (m *Mail) addMultipart(message *Message, body io.Reader, boundary string, depth int) {
