@@ -67,6 +67,7 @@ func TestPrivateConcernsFollowGoods(t *testing.T) {
 	t.Parallel()
 	m := NewMarket(t)
 	s := m.Open(m.Dealer())
+	Must(0, s.Watchlists.SetRules(watchlist.Rules{Name: watchlist.NoRules})) // those of its country would flag the goods
 	const supplier = "Made-Up Listed Mining"
 	plan := Must(Lot(s, "MEL", 100))
 	plan.Body().(*custodyv1.ItemRegister).ExportedFrom = "RU"
