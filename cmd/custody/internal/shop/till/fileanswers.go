@@ -19,7 +19,7 @@ import (
 // TOPIC:WORD=VALUE, as in payment:twint=transfer, and the book keeps it for later files.
 
 func isKept(topic orderfile.Topic) bool {
-	return topic == orderfile.AskPayment || topic == orderfile.AskColumn || topic == orderfile.AskZone
+	return slices.Contains([]orderfile.Topic{orderfile.AskPayment, orderfile.AskColumn, orderfile.AskRow, orderfile.AskZone}, topic)
 }
 
 // valuesOf returns the values that are offered for a question about a word, with their labels.
@@ -27,6 +27,11 @@ func valuesOf(topic orderfile.Topic) (values []Choice) {
 	switch topic {
 	case orderfile.AskZone:
 		return []Choice{{orderfile.OwnZone, "The shop's own, so take the times as they are written"}}
+	case orderfile.AskRow:
+		return []Choice{
+			{orderfile.RowExtra, "No, it is something beside the goods, such as shipping or a repair"},
+			{orderfile.RowManual, "Yes, as a discount or a trade-in does, so I record those sales myself"},
+		}
 	case orderfile.AskColumn:
 		return []Choice{
 			{orderfile.ColumnHarmless, "Nothing that changes what was paid"},
@@ -72,6 +77,9 @@ func questionOf(asked orderfile.Question) *Question {
 		q.reason = fmt.Sprintf("the means of payment %q is not known", asked.Word)
 	case orderfile.AskColumn:
 		return &Question{Code: AskColumn, reason: fmt.Sprintf("the column %q of its receipt may change what was paid", asked.Word)} // see columnQuestions
+	case orderfile.AskRow:
+		q.Code, q.Text = AskRow, fmt.Sprintf("The row %q has no SKU. Does it lower what was paid for the goods of its receipt?", asked.Word)
+		q.reason = fmt.Sprintf("the row %q of its receipt may lower what was paid", asked.Word)
 	case orderfile.AskZone:
 		q.Code = AskZone
 		q.Text = fmt.Sprintf("Which time zone is %q? For another than the shop's own, write a name such as America/Denver in the file.", asked.Word)

@@ -22,6 +22,7 @@ const (
 	AskColumn      fault.Code = "order-unread-column"
 	AskColumns     fault.Code = "order-unread-columns"
 	AskFlag        fault.Code = "order-flagged"
+	AskRow         fault.Code = "order-row-without-sku"
 	AskZone        fault.Code = "order-unknown-zone"
 	AskRound       fault.Code = "order-third-decimal"
 )
@@ -112,7 +113,7 @@ func checkAnswers(answers []Answer) error {
 			offered = append(offered, string(c.Answer))
 		}
 	}
-	offered = append(offered, "payment:WORD=MEANS", "column:HEADER=MEANING", "zone:NAME=ZONE")
+	offered = append(offered, "payment:WORD=MEANS", "column:HEADER=MEANING", "row:NAME=extra", "zone:NAME=ZONE")
 	for _, answer := range answers {
 		if q, value := answer.parse(); isKept(q.Topic) {
 			if err := checkKeptAnswer(q, value); err != nil {

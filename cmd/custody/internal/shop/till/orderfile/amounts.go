@@ -178,7 +178,8 @@ func (r *reader) compareTotals(lines []Line, rows []record, all []figures, c col
 		}
 		hasOtherPrice := r.cell(row, colUnitPrice) != "" || c == colTotal && r.isNet(row)
 		isCompared := l.Kind == Sale && hasOtherPrice && r.cell(row, c) != ""
-		agrees[i] = !isCompared || isNearOne(stated[i], fitting, uint64(l.Quantity))
+		isOfReceipt := len(rows) > 1 && r.isHeaded(c, "receipttotal")
+		agrees[i] = !isCompared || !isOfReceipt && isNearOne(stated[i], fitting, uint64(l.Quantity))
 		if isCompared && all[i].tax == 0 && isNearOne(stated[i], []uint64{l.Cents}, uint64(l.Quantity)) {
 			l.Cents = stated[i] // the price of one piece is rounded
 		}

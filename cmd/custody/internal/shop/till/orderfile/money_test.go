@@ -95,6 +95,8 @@ var moneyCases = []moneyCase{
 	{"US", "Total", "30|30", "totals=line", "30 USD|30 USD"},
 	{"US", "Total", "30|30", "totals=receipt", "unclear|unclear"},
 	{"US", "Total", "10|20", "", "10 USD|20 USD"},
+	{"US", "price,Receipt total", "500,500|500,500", "", "asks amount|asks amount"},
+	{"US", "price,Receipt total", "500,1000|500,1000", "", "500 USD|500 USD"},
 	{"US", "Line total", "30|30", "", "30 USD|30 USD"},
 	{"US", "price,Discount,Subtotal", "100,10,100", "", "90 USD"},
 
@@ -223,5 +225,26 @@ func TestUnclearCurrencyHoldsOnlyItsLine(t *testing.T) {
 	f, err := Read([]byte(moneyCase{header: "price", rows: "¥150|125 kr"}.file()), Options{Country: "US", Currency: "JPY"})
 	if err != nil || moneyOf(f.Lines[0]) != "150 JPY" || f.Lines[1].Kind != Unclear {
 		t.Errorf("%+v, %v", f, err)
+	}
+}
+
+func TestRowsBesideTheGoodsMayLowerTheBill(t *testing.T) {
+	const sale = "receipt,date,quantity,SKU,item,price\n1,2026-03-02,1,A1,Ring,600\n"
+	for _, c := range []struct{ row, answer, want string }{
+		{"1,2026-03-02,1,,Discount,60", "", "asks row Discount"},
+		{"1,2026-03-02,1,,10% off the sale,", "", "asks row 10% off the sale"},
+		{"1,2026-03-02,1,,Discount,60", "row=manual", "unclear"},
+		{"1,2026-03-02,1,,Shipping,60", "row=extra", "600 USD"},
+		{"2,2026-03-02,1,,Repair,60", "", "600 USD"},
+		{",,,,Discount,-50", "", "unclear"},
+		{",,,,Total,600", "", "600 USD"},
+	} {
+		f, err := Read([]byte(sale+c.row), Options{Country: "US", Answer: answering(c.answer)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := moneyOf(f.Lines[0]); got != c.want {
+			t.Errorf("beside %s: got %s, want %s", c.row, got, c.want)
+		}
 	}
 }

@@ -73,6 +73,7 @@ const (
 	AskTotals  Topic = "totals"  // "line" or "receipt", whichever the only column of prices is about
 	AskPayment Topic = "payment" // a means of payment, or parse.Unpaid
 	AskColumn  Topic = "column"  // ColumnHarmless or another of its group
+	AskRow     Topic = "row"     // RowExtra or RowManual
 	AskZone    Topic = "zone"    // OwnZone, or a name that LoadZone knows
 	AskRound   Topic = "round"   // "yes", for amounts with more decimals than the book keeps
 )

@@ -110,11 +110,16 @@ func minuteOf(clock string) string { return clock[:min(len(clock), len("15:04"))
 // receiptsTriedMax bounds the work for one row.
 const receiptsTriedMax = 100
 
-// orders groups the rows by order. A row without an order number stands alone.
+// orders groups the rows by order. A row without an order number stands alone, unless it may lower the bill above it.
 func (r *reader) orders() (all [][]record) {
 	var receipts []Receipt // of each group
 	places := map[[2]string][]int{}
+	previous := -1 // the group of the row before
 	for _, row := range r.rows {
+		if previous >= 0 && r.isLooseCredit(row) {
+			all[previous] = append(all[previous], row)
+			continue
+		}
 		key := [2]string{r.cell(row, colOrder)}
 		var receipt Receipt
 		if !r.profile.OrderTotals { // A till may use its numbers again, and so may another till.
@@ -133,6 +138,7 @@ func (r *reader) orders() (all [][]record) {
 			all, receipts = append(all, nil), append(receipts, Receipt{})
 		}
 		all[at], receipts[at] = append(all[at], row), receipts[at].with(receipt)
+		previous = at
 	}
 	return r.attachPayments(all)
 }

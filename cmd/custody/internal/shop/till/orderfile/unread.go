@@ -119,6 +119,11 @@ func (r *reader) holdReceipt(lines []Line, goods, rows []record, head record) {
 		if r.lowersBill(lines[i], row) {
 			reason = LoweredBill(row.line)
 		}
+		if q, isOpen := r.rowQuestion(lines[i], row); isOpen && r.answer(q) == "" {
+			asks = append(asks, q)
+		} else if isOpen && r.answer(q) == RowManual {
+			reason = fmt.Sprintf("its receipt has the row %q, and you have answered that you record such sales yourself", q.Word)
+		}
 		for _, c := range r.deductions {
 			if r.isReceiptRow(head) && r.cell(row, c) == "" && hasContent(r.cell(head, c)) {
 				reason = fmt.Sprintf("its column %.40q has a discount for the whole receipt; record the sale yourself", r.header.Cells[r.columns[c]])
@@ -132,6 +137,27 @@ func (r *reader) holdReceipt(lines []Line, goods, rows []record, head record) {
 			l.ask(asks...)
 		}
 	}
+}
+
+// The answers to AskRow.
+const (
+	RowExtra  = "extra"  // it leaves the prices of the goods as they are, as shipping does
+	RowManual = "manual" // a person records the sales of such a receipt
+)
+
+// rowQuestion asks what a row without a SKU is. Tills write a discount or a trade-in there too, often without a sign.
+func (r *reader) rowQuestion(l Line, row record) (_ Question, isNeeded bool) {
+	name := words.OneLine(r.cell(row, colGoods))
+	saysSomething := name != "" || hasContent(cmp.Or(r.cell(row, colUnitPrice), r.cell(row, r.amountColumn(row))))
+	isKnownExport := r.profile.Name != ""
+	q := Question{Topic: AskRow, Word: fmt.Sprintf("%.*s", keyBytesMax, cmp.Or(name, "without a name"))}
+	return q, l.Kind == Ignored && l.SKU == "" && saysSomething && !isKnownExport
+}
+
+// isLooseCredit reports whether a row has a negative amount, and names neither a receipt nor goods of the stock.
+func (r *reader) isLooseCredit(row record) bool {
+	_, isNegative := parse.CutMinus(cmp.Or(r.cell(row, colUnitPrice), r.cell(row, r.amountColumn(row))))
+	return isNegative && !row.total && r.cell(row, colOrder) == "" && r.cell(row, colSKU) == ""
 }
 
 // lowersBill reports whether a row that is not recorded has money that may be taken off its receipt.
