@@ -237,6 +237,8 @@ func TestRowsBesideTheGoodsMayLowerTheBill(t *testing.T) {
 		{"1,2026-03-02,1,,Shipping,60", "row=extra", "600 USD"},
 		{"2,2026-03-02,1,,Repair,60", "", "600 USD"},
 		{",,,,Discount,-50", "", "unclear"},
+		{",,,,Discount,50", "", "asks row Discount"},
+		{",,,,,600", "", "600 USD"},
 		{",,,,Total,600", "", "600 USD"},
 	} {
 		f, err := Read([]byte(sale+c.row), Options{Country: "US", Answer: answering(c.answer)})

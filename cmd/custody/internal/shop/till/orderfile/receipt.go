@@ -116,7 +116,7 @@ func (r *reader) orders() (all [][]record) {
 	places := map[[2]string][]int{}
 	previous := -1 // the group of the row before
 	for _, row := range r.rows {
-		if previous >= 0 && r.isLooseCredit(row) {
+		if previous >= 0 && r.isLooseAmount(row) {
 			all[previous] = append(all[previous], row)
 			continue
 		}

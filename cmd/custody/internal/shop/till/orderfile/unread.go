@@ -154,10 +154,15 @@ func (r *reader) rowQuestion(l Line, row record) (_ Question, isNeeded bool) {
 	return q, l.Kind == Ignored && l.SKU == "" && saysSomething && !isKnownExport
 }
 
-// isLooseCredit reports whether a row has a negative amount, and names neither a receipt nor goods of the stock.
-func (r *reader) isLooseCredit(row record) bool {
-	_, isNegative := parse.CutMinus(cmp.Or(r.cell(row, colUnitPrice), r.cell(row, r.amountColumn(row))))
-	return isNegative && !row.total && r.cell(row, colOrder) == "" && r.cell(row, colSKU) == ""
+// isLooseAmount reports whether a row has a named or a negative amount, and neither a receipt number nor a SKU.
+// A bare positive amount is the sum below a table.
+func (r *reader) isLooseAmount(row record) bool {
+	if row.total || r.cell(row, colOrder) != "" || r.cell(row, colSKU) != "" {
+		return false
+	}
+	amount := cmp.Or(r.cell(row, colUnitPrice), r.cell(row, r.amountColumn(row)))
+	_, isNegative := parse.CutMinus(amount)
+	return isNegative || hasContent(amount) && r.cell(row, colGoods) != ""
 }
 
 // lowersBill reports whether a row that is not recorded has money that may be taken off its receipt.
