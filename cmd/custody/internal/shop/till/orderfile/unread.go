@@ -157,7 +157,8 @@ func (r *reader) rowQuestion(l Line, row record) (_ Question, isNeeded bool) {
 // isLooseAmount reports whether a row has a named or a negative amount, and neither a receipt number nor a SKU.
 // A bare positive amount is the sum below a table.
 func (r *reader) isLooseAmount(row record) bool {
-	if row.total || r.cell(row, colOrder) != "" || r.cell(row, colSKU) != "" {
+	isSum := row.total || parse.Total(r.cell(row, colGoods))
+	if isSum || r.cell(row, colOrder) != "" || r.cell(row, colSKU) != "" {
 		return false
 	}
 	amount := cmp.Or(r.cell(row, colUnitPrice), r.cell(row, r.amountColumn(row)))
