@@ -62,7 +62,7 @@ func TestWrongClockDatesNoSignature(t *testing.T) {
 			pass(time.Hour)
 			wrongBy.Store(int64(year))
 			w.cutOff(n, false)
-			pass(repeatPeriod)
+			pass(2 * repeatPeriod) // after one period, the next question is only just due
 			wantDatedNow(t, w, n)
 		},
 		"one peer is behind": func(t *testing.T, w *world, n *testNode) {
