@@ -14,8 +14,9 @@ import (
 const index = "docs/README.md"
 
 var (
-	// codeOrLink takes code whole, so that nothing in it passes for a link. Its groups are a link's file and anchor.
-	codeOrLink = regexp.MustCompile("(?ms)^```.*?^```$|`[^`\n]*`|" + `\]\(([\w./-]+)(#[^)\s]*)?\)`)
+	// codeOrLink takes code whole, so that nothing in it passes for a link. Its groups are the start of a link or of a
+	// picture's source, the file, and the rest.
+	codeOrLink = regexp.MustCompile("(?ms)^```.*?^```$|`[^`\n]*`|" + `(\]\(|<img src=")([\w./-]+)((?:#[^)\s]*)?[)"])`)
 	// listedPage matches a line of the index that begins with a link.
 	listedPage = regexp.MustCompile(`^- (\[[^\]]+\]\(([\w./-]+)\))`)
 	firstTitle = regexp.MustCompile(`(?m)^# (.+)$`)
@@ -71,9 +72,9 @@ func relink(page string, content []byte) (relinked []byte, linked []string) {
 		if isCode := groups[1] == nil; isCode {
 			return match
 		}
-		file := path.Join(path.Dir(page), string(groups[1]))
+		file := path.Join(path.Dir(page), string(groups[2]))
 		linked = append(linked, file)
-		return fmt.Appendf(nil, "](%s%s%s)", toTop, sitePath(file), groups[2])
+		return fmt.Appendf(nil, "%s%s%s%s", groups[1], toTop, sitePath(file), groups[3])
 	})
 	return relinked, linked
 }
