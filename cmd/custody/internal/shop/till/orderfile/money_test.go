@@ -241,12 +241,15 @@ func TestRowsBesideTheGoodsMayLowerTheBill(t *testing.T) {
 		{",,,,,600", "", "600 USD"},
 		{",,,,Total,600", "", "600 USD"},
 	} {
-		f, err := Read([]byte(sale+c.row), Options{Country: "US", Answer: answering(c.answer)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := moneyOf(f.Lines[0]); got != c.want {
-			t.Errorf("beside %s: got %s, want %s", c.row, got, c.want)
+		for _, header := range []string{"item", "Artikel"} { // the reader does not know the second one
+			file := strings.Replace(sale, "item", header, 1) + c.row
+			f, err := Read([]byte(file), Options{Country: "US", Answer: answering(c.answer + " column=harmless")})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := moneyOf(f.Lines[0]); got != c.want {
+				t.Errorf("%s: got %s, want %s", file, got, c.want)
+			}
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/platform"
 	"github.com/custodyledger/custodyledger/cmd/custody/internal/files/sheet"
@@ -42,6 +43,8 @@ type record struct {
 	unsaved bool  // a cell with a meaning is a formula without a result
 	total   bool  // it begins like a sum
 	doubt   doubt // from a watched column
+	// label is the first word or phrase in a column without a meaning. It names a row that has no goods.
+	label string
 	// The first of the unread columns with content in this row that lacks an answer, and that is answered as ColumnManual.
 	unread, manual *unreadColumn
 
@@ -181,6 +184,9 @@ func (t *table) record(row sheet.Row) record {
 			break
 		}
 		if text := row.Cells[w.at]; text != "" {
+			if r.label == "" && strings.ContainsFunc(text, unicode.IsLetter) {
+				r.label = text
+			}
 			if s := w.status(text); s > r.doubt.status {
 				r.doubt = t.newDoubt(s, w.at, text)
 				if w.isFlag {

@@ -147,23 +147,28 @@ const (
 
 // rowQuestion asks what a row without a SKU is. Tills write a discount or a trade-in there too, often without a sign.
 func (r *reader) rowQuestion(l Line, row record) (_ Question, isNeeded bool) {
-	name := words.OneLine(r.cell(row, colGoods))
+	name := r.nameOf(row)
 	saysSomething := name != "" || hasContent(cmp.Or(r.cell(row, colUnitPrice), r.cell(row, r.amountColumn(row))))
 	isKnownExport := r.profile.Name != ""
 	q := Question{Topic: AskRow, Word: fmt.Sprintf("%.*s", keyBytesMax, cmp.Or(name, "without a name"))}
 	return q, l.Kind == Ignored && l.SKU == "" && saysSomething && !isKnownExport
 }
 
+// nameOf returns what a row without a SKU calls itself.
+func (r *reader) nameOf(row record) string {
+	return words.OneLine(cmp.Or(r.cell(row, colGoods), row.label))
+}
+
 // isLooseAmount reports whether a row has a named or a negative amount, and neither a receipt number nor a SKU.
 // A bare positive amount is the sum below a table.
 func (r *reader) isLooseAmount(row record) bool {
-	isSum := row.total || parse.Total(r.cell(row, colGoods))
+	isSum := row.total || parse.Total(r.nameOf(row))
 	if isSum || r.cell(row, colOrder) != "" || r.cell(row, colSKU) != "" {
 		return false
 	}
 	amount := cmp.Or(r.cell(row, colUnitPrice), r.cell(row, r.amountColumn(row)))
 	_, isNegative := parse.CutMinus(amount)
-	return isNegative || hasContent(amount) && r.cell(row, colGoods) != ""
+	return isNegative || hasContent(amount) && r.nameOf(row) != ""
 }
 
 // lowersBill reports whether a row that is not recorded has money that may be taken off its receipt.
