@@ -224,6 +224,11 @@ func (r *reader) amountColumn(row record) column {
 	return colTotal
 }
 
+// priceText returns a row's price for one piece, or else its amount.
+func (r *reader) priceText(row record) string {
+	return cmp.Or(r.cell(row, colUnitPrice), r.cell(row, r.amountColumn(row)))
+}
+
 // hasSeveralAmounts reports whether the rows of goods on a receipt have different amounts.
 func (r *reader) hasSeveralAmounts(rows []record) bool {
 	var amounts []string
@@ -239,11 +244,12 @@ func (r *reader) hasSeveralAmounts(rows []record) bool {
 // askAboutSharedAmount holds back the sales of a receipt whose rows have one amount and no prices. Many tills repeat the
 // receipt's total on each row, or give it on the first.
 func (r *reader) askAboutSharedAmount(lines []Line, rows []record) {
-	isKnownPerLine := r.hasLineAmounts || r.profile.Name != ""
-	if len(rows) < 2 || isKnownPerLine || r.first(rows, colUnitPrice) != "" || sum(lines) == 0 {
+	hasOnlyAmounts := r.first(rows, colUnitPrice) == "" && sum(lines) > 0
+	if len(rows) < 2 || !hasOnlyAmounts {
 		return
 	}
-	if r.isHeaded(r.amountColumn(rows[0]), lineAmountHeaders...) {
+	isKnownPerLine := r.hasLineAmounts || r.isKnownExport() || r.isHeaded(r.amountColumn(rows[0]), lineAmountHeaders...)
+	if isKnownPerLine {
 		return
 	}
 	q := Question{Topic: AskTotals}

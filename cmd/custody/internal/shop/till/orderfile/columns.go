@@ -116,8 +116,7 @@ func (t *table) chooseOrderColumns(o Options) error {
 	for _, meaning := range t.profile.Unused {
 		delete(t.columns, column(meaning))
 	}
-	isKnownExport := t.profile.Name != ""
-	if !isKnownExport && t.leavesDiscountsOpen() { // the shop is asked about them
+	if !t.isKnownExport() && t.leavesDiscountsOpen() { // the shop is asked about them
 		delete(t.columns, colDiscount)
 		if !t.headed("itemtotal") { // see orderDiscount
 			delete(t.columns, colOrderOff)
@@ -137,6 +136,9 @@ func (t *table) chooseOrderColumns(o Options) error {
 	}
 	return t.applyColumnAnswers(t.findUnused(ignored), o.answer)
 }
+
+// isKnownExport reports whether the file has the layout of a platform, so that the meaning of its columns is known.
+func (t *table) isKnownExport() bool { return t.profile.Name != "" }
 
 // Meanings returns the names of all that a column can be read as.
 func Meanings() (names []string) {

@@ -69,7 +69,7 @@ func (t *table) applyColumnAnswers(unused []int, answer func(Question) string) e
 			}
 		default:
 			t.watched = append(t.watched, newWatch(at, t.keys[at]))
-			if isOpen := said != ColumnHarmless && t.profile.Name == ""; isOpen || said == ColumnManual {
+			if isOpen := said != ColumnHarmless && !t.isKnownExport(); isOpen || said == ColumnManual {
 				t.unread = append(t.unread, unreadColumn{at, q, said == ColumnManual})
 			}
 		}
@@ -148,10 +148,10 @@ const (
 // rowQuestion asks what a row without a SKU is. Tills write a discount or a trade-in there too, often without a sign.
 func (r *reader) rowQuestion(l Line, row record) (_ Question, isNeeded bool) {
 	name := r.nameOf(row)
-	saysSomething := name != "" || hasContent(cmp.Or(r.cell(row, colUnitPrice), r.cell(row, r.amountColumn(row))))
-	isKnownExport := r.profile.Name != ""
+	saysSomething := name != "" || hasContent(r.priceText(row))
+	isSkipped := l.Kind == Ignored && l.SKU == ""
 	q := Question{Topic: AskRow, Word: fmt.Sprintf("%.*s", keyBytesMax, cmp.Or(name, "without a name"))}
-	return q, l.Kind == Ignored && l.SKU == "" && saysSomething && !isKnownExport
+	return q, isSkipped && saysSomething && !r.isKnownExport()
 }
 
 // nameOf returns what a row without a SKU calls itself.
@@ -166,7 +166,7 @@ func (r *reader) isLooseAmount(row record) bool {
 	if isSum || r.cell(row, colOrder) != "" || r.cell(row, colSKU) != "" {
 		return false
 	}
-	amount := cmp.Or(r.cell(row, colUnitPrice), r.cell(row, r.amountColumn(row)))
+	amount := r.priceText(row)
 	_, isNegative := parse.CutMinus(amount)
 	return isNegative || hasContent(amount) && r.nameOf(row) != ""
 }
@@ -176,7 +176,7 @@ func (r *reader) lowersBill(l Line, row record) bool {
 	if l.Kind != Unclear && l.Kind != Ignored {
 		return false
 	}
-	price := cmp.Or(r.cell(row, colUnitPrice), r.cell(row, r.amountColumn(row)))
+	price := r.priceText(row)
 	if !hasContent(price) {
 		return slices.ContainsFunc(append([]column{colDiscount}, r.deductions...), func(c column) bool { return hasContent(r.cell(row, c)) })
 	}
