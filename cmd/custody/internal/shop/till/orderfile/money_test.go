@@ -238,6 +238,8 @@ func TestRowsBesideTheGoodsMayLowerTheBill(t *testing.T) {
 		{"2,2026-03-02,1,,Repair,60", "", "600 USD"},
 		{",,,,Discount,-50", "", "unclear"},
 		{",,,,Discount,50", "", "asks row Discount"},
+		{",,,,Total discount,50", "", "asks row Total discount"},
+		{",,,,Grand total,600", "", "600 USD"},
 		{",,,,,600", "", "600 USD"},
 		{",,,,Total,600", "", "600 USD"},
 	} {

@@ -162,13 +162,19 @@ func (r *reader) nameOf(row record) string {
 // isLooseAmount reports whether a row has a named or a negative amount, and neither a receipt number nor a SKU.
 // A bare positive amount is the sum below a table.
 func (r *reader) isLooseAmount(row record) bool {
-	isSum := row.total || parse.Total(r.nameOf(row))
+	isSum := row.total || namesOnlySum(r.nameOf(row))
 	if isSum || r.cell(row, colOrder) != "" || r.cell(row, colSKU) != "" {
 		return false
 	}
 	amount := r.priceText(row)
 	_, isNegative := parse.CutMinus(amount)
 	return isNegative || hasContent(amount) && r.nameOf(row) != ""
+}
+
+// namesOnlySum reports whether a name is like "Grand total". A name such as "Total discount" may lower the bill.
+func namesOnlySum(name string) bool {
+	isOtherWord := func(word string) bool { return word != "grand" && !parse.Total(word) }
+	return parse.Total(name) && !slices.ContainsFunc(parse.Words(name), isOtherWord)
 }
 
 // lowersBill reports whether a row that is not recorded has money that may be taken off its receipt.
