@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -35,9 +36,10 @@ func newRequestTexts(materials []*Material) requestTexts {
 	return own
 }
 
+// lettersOf keeps pictographs too, because a flag can name a country.
 func lettersOf(text string) string {
 	return strings.Map(func(r rune) rune {
-		if unicode.IsLetter(r) {
+		if unicode.In(r, unicode.Letter, unicode.So) {
 			return unicode.ToLower(r)
 		}
 		return -1
@@ -63,7 +65,7 @@ func (a *Answer) readFreeText(t inquiry.Table, materials []*Material, supplierNa
 	a.Unread = slices.Clone(t.Unread)
 	isShown := map[string]bool{"": true} // suppliers copy one remark down a column, and an e-mail has its text in two forms
 	show := func(place, text string) {
-		if key := parse.Key(text); !isShown[key] {
+		if key := cmp.Or(parse.Key(text), text); !isShown[key] {
 			isShown[key] = true
 			a.Unread = append(a.Unread, fmt.Sprintf("%s says %q", place, text))
 		}

@@ -168,6 +168,11 @@ func TestFreeTextIsADoubtInAnyLanguage(t *testing.T) {
 	_, err := b.planWorkbook(Castings, map[string]string{"Letter!B2": finnish})
 	WantText(t, fmt.Sprint(err), finnish)
 
+	for _, cell := range []string{"Origin!P7", "Origin!A17"} {
+		const flag = "🇷🇺"
+		WantText(t, fmt.Sprint(Must(b.planWorkbook(Castings, map[string]string{"Origin!I7": "Canada", cell: flag})).Unread), flag)
+	}
+
 	plain := Must(b.planWorkbook(Castings, map[string]string{"Origin!I7": "Canada", "Origin!O7": "yes", "Origin!B8": "1/2/2027"}))
 	WantEqual(t, "doubts without free text", len(plain.Doubts()), 0)
 }
