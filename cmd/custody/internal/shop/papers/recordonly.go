@@ -40,7 +40,7 @@ func (s gate) recordOnlyObstacle(item ledger.ItemID) (obstacle, err error) {
 		return fault.New(AnswerNotFiled, "", "a supplier's answer contradicts the record"+onlyRecord), nil
 	case slices.ContainsFunc(news, format.IsMention):
 		return fault.New(LinkOverstates, "", "a supplier's answer mentions a listed country or firm"+onlyRecord+
-			" until a new answer gives that name as the origin, or the mention ends"), nil
+			" until a new answer gives that name as the origin, or the answer is undone before a sale with that warning"), nil
 	}
 	return fault.New(LinkOverstates, "", "your book corrects the record"+onlyRecord+" until you put the correction on the record"), nil
 }
